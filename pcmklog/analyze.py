@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.model import READ_ERROR, PcmklogError
-from pcmklog.query.incident_names import means_incident, mentions_incident, names_incident
+from pcmklog.query.incident_names import has_clock_time, means_incident, mentions_incident, names_incident
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
@@ -176,7 +176,9 @@ def answer_evidence(  # noqa: PLR0913 - one parameter for each option
     """Return what `evidence` does, with the display zone; from the cache if the same was asked before."""
     from pcmklog.query.evidence.kept import EvidenceAnswer, keep_answer, load_answer, name_answer
 
-    key = name_answer(options, name, wanted, summary, question, brief_size)
+    # A typed time is resolved anew, so that the user is told again what it means.
+    is_typed = wanted and any(has_clock_time(text or "") for text in (wanted.since, wanted.until, wanted.around))
+    key = None if is_typed else name_answer(options, name, wanted, summary, question, brief_size)
     if key and (kept := load_answer(list_paths(paths), options, key)):
         return kept
     done = _run_pipeline(paths, **options)

@@ -14,6 +14,7 @@ from rich.console import Console
 from rich.table import Column, Table
 from rich.text import Text
 
+from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.report import facts, wording
 from pcmklog.report.data.settings_matrix import TOLD
@@ -24,6 +25,7 @@ from pcmklog.report.markdown.markup import format_table as as_table
 from pcmklog.report.sequences.comparison import compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence, list_marked_sequences
 from pcmklog.store import Store
+from pcmklog.words import IN_UTC, shown_in
 
 FORMATS = ("text", "md", "json")
 NOTABLE = 1.0  # seconds by which a step took longer or shorter
@@ -117,8 +119,9 @@ def _names(report: Report) -> set[str]:
 
 
 def _head(report: Report) -> dict[str, Any]:
-    bundle = facts.get_section(report, "bundle")
+    bundle, zone = facts.get_section(report, "bundle"), report["display_timezone"]
     return {
+        **({} if zone == IN_UTC.name else {"display_timezone": zone}),
         "name": bundle.get("name"),
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
@@ -320,8 +323,10 @@ def _cell(value: object) -> str:
 def _heads(compared: Row) -> Iterator[str]:
     for letter in ("a", "b"):
         head = compared[letter]
-        stretch = wording.format_short_range(*(head.get("span") or (None, None)))
-        yield f"{letter.upper()}: {head['name']}, {stretch} UTC; {', '.join(head['nodes'])}; {head['verdict']}"
+        zone = parse_display_zone(head.get("display_timezone"))
+        with shown_in(zone):
+            stretch = wording.format_short_range(*(head.get("span") or (None, None)))
+        yield f"{letter.upper()}: {head['name']}, {stretch} {zone.name}; {', '.join(head['nodes'])}; {head['verdict']}"
         if unread := head.get("unread"):
             yield f"{letter.upper()}: {unread}"
 

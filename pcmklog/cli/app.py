@@ -4,7 +4,7 @@ import resource
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, NoReturn
@@ -34,6 +34,8 @@ NO_MEMORY = "Not enough memory: raise the limit (`ulimit -v`), or use --jobs 1 a
 FIRST_RUN_CPU_S = 25.0  # for compiling modules, tables and templates on a slow machine
 SLOW_ANALYSIS_CPU_S = 5.0  # waiting for input, or for a busy machine, does not count
 DATABASE_HINT = "Further commands are faster on the FILE of `analyze --database FILE`."
+PROGRAM_FORMATS = frozenset({"json", "csv", "xml"})
+"""The formats that scripts read.  Their default zone is UTC, whichever zone the nodes use."""
 COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable": False, "add_completion": True}
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}
@@ -95,12 +97,17 @@ def pcmklog(
 
 
 @contextmanager
-def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iterator[Options]:
+def prepare_analysis(
+    reading: ReadOptions, unsaved: Sequence[Path] = (), formats: Collection[str] = ()
+) -> Iterator[Options]:
     """Provide the analysis options for the command line's, and show a progress bar while the block runs.
 
     If the block takes long for the `unsaved` inputs and they are not cached, it ends with a hint at `--database`.
+    If one of the output `formats` is for people, the nodes' zone is the default for shown and typed times.
     """
+    from pcmklog.cli.log_output import print_typed_times
     from pcmklog.common.packaged import filled_caches
+    from pcmklog.ingest.time.display import AUTO
 
     began, filled = time.process_time(), len(filled_caches)
     limit = resource.getrlimit(resource.RLIMIT_AS)[0]
@@ -122,6 +129,10 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
         from pcmklog.query.cache.session import CacheSession
 
         cache = _until_command_ends.enter_context(CacheSession(say))
+    display_tz = reading.display_tz
+    if not PROGRAM_FORMATS.issuperset(formats):
+        display_tz = display_tz or AUTO
+        _until_command_ends.enter_context(print_typed_times())
     with show_progress(quiet=reading.quiet) as bar:
         progress, steps = (bar.show_bytes, bar.show_steps) if bar else (None, None)
         yield {
@@ -129,7 +140,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
             "messages": reading.messages,
             "given": said,
             "jobs": reading.jobs,
-            "display_tz": reading.display_tz,
+            "display_tz": display_tz,
             "cluster_shell": reading.cluster_shell and reading.cluster_shell.value,
             "secrets": reading.show_secrets,
             "progress": progress,

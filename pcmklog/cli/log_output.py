@@ -9,7 +9,8 @@ class _Formatter(logging.Formatter):
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802 - the library's name
         from pcmklog.report.wording import flatten_text
 
-        return f"pcmklog: {record.levelname.lower()}: {flatten_text(record.message)}"
+        level = "" if record.levelno == logging.INFO else f"{record.levelname.lower()}: "
+        return f"pcmklog: {level}{flatten_text(record.message)}"
 
 
 @contextmanager
@@ -23,3 +24,14 @@ def print_warnings(*, debug: bool) -> Iterator[None]:
         yield
     finally:
         logger.removeHandler(handler)
+
+
+@contextmanager
+def print_typed_times() -> Iterator[None]:
+    """Also print what each typed time was taken to mean, even with --quiet, so that no range shifts unseen."""
+    logger = logging.getLogger("pcmklog.query.timeline.zone_hint")
+    logger.setLevel(logging.INFO)
+    try:
+        yield
+    finally:
+        logger.setLevel(logging.NOTSET)

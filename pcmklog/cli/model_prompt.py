@@ -53,7 +53,7 @@ def build_prompt(done: Examined, standins: StandIns | None, request: PromptReque
         applications = disclosure.list_applications(store, found, fit_evidence(shown, request.size, "BUNDLE"), report)
     sentences = [*disclosure.describe_kept_names(redaction, f"{evidence}\n{question}")] if redaction else []
     sentences += disclosure.describe_applications(applications, only_evidence=not request.application_lines)
-    text = write_prompt(evidence, shown["heading"], question)
+    text = write_prompt(evidence, shown["heading"], question, store.zone.name)
     return Prompt(text, shown["heading"], sentences)
 
 

@@ -56,7 +56,7 @@ DebugOption = Annotated[bool, typer.Option("--debug", help="Show the traceback o
 TIME_HELP = (
     'TIME can be a time of day (10:56), a date and time ("2019-03-22 10:56 +08:00" or "Dec 26 15:29:40"), a duration '
     'before the end of the logs (-2h), a finding (f3), an incident (i1), or an offset such as "1 min before f3". '
-    "A time without a zone is in UTC, unless you set --display-tz."
+    "A time without a zone is in the zone that the output shows, which is UTC with JSON and CSV."
 )
 
 
@@ -109,7 +109,7 @@ class ReadOptions:
     ] = field(default_factory=list)
     display_tz: Annotated[
         str | None,
-        typer.Option("--display-tz", metavar="ZONE", help="Time zone to display: Europe/Berlin, +08:00 or node."),
+        typer.Option("--display-tz", metavar="ZONE", help="Time zone to display: Europe/Berlin, +08:00 or utc."),
     ] = None
     cluster_shell: ClusterShellOption = None
     jobs: Annotated[

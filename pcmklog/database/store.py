@@ -73,6 +73,7 @@ class Store:
         self._spool = FrameSpool()
         self.frames: FrameSource = self._spool
         self.zone = IN_UTC
+        self.range_zone: Zone | None = None  # of a typed time range, if that is not read in the display zone
         self.cluster_shell: str | None = None  # the user's choice of pcs or crmsh, for advice
         self.parent: Store | None = None  # of a `part`
         self.cached_results: dict[object, Any] = {}  # by function; see `once`

@@ -35,8 +35,8 @@ class Examined(NamedTuple):
 
     `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.  `reports` are
     those of the incidents, once `pipeline.explain` has run.  `notes` are the sections of an author's notes.
-    `whole` is the analysis before it was narrowed to its `window`.  `typed_zone` is the zone of the times that the user
-    wrote without one, if it differs from the display zone.
+    `whole` is the analysis before it was narrowed to its `window`.  `typed_zone` is the zone of the times in notes that
+    state none, if it differs from the display zone.
     """
 
     store: Store

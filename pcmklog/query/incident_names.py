@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 PREFIX = "incident "
 INCIDENT_ID = compile_lazily(r"\b[iI]\d+\b")
+CLOCK_TIME = compile_lazily(r"(?i)\d:\d\d|\d ?[ap]m\b|\d{4}-\d\d|today|yesterday")
 MAX_GUESSED_CHARS = 3  # of an unknown id: i686 and i8042 are words of the logs
 NAMES = "select name from node union select resource from service union select parent from service"
 
@@ -33,6 +34,11 @@ def find_incident(incidents: Sequence[Incident], name: str) -> Incident:
 def names_incident(moment: str) -> bool:
     """Return whether what was typed for a time is an incident, and nothing more."""
     return moment.startswith(PREFIX) or INCIDENT_ID.fullmatch(moment) is not None
+
+
+def has_clock_time(moment: str) -> bool:
+    """Return whether what was typed for a time has a date or a time of day, unlike `i1`, `f3` or `-2h`."""
+    return CLOCK_TIME.search(moment) is not None
 
 
 def get_wanted_incident(wanted: Wanted | None) -> str | None:

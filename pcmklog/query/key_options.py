@@ -21,7 +21,7 @@ class KeyOptions(TypedDict, total=False):
     rules: Sequence[Path]  # folders of the user's rules, which may hold message files too
     select: Sequence[str]  # codes or families of rules
     ignore: Sequence[str]
-    display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, or `node` for the zone of the nodes
+    display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, `node` or `auto`; see `choose_display_zone`
     cluster_shell: str | None  # `pcs` or `crmsh`, for the advice if the bundle does not show which is used
 
 

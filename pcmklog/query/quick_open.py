@@ -39,12 +39,12 @@ def open_if_cached(
     if cache is None or any(map(options.get, NARROWING)):
         return None
     cached = cache.locate(paths, options)
-    if cached is None or FINDINGS not in cached.results or cached.results.keys().isdisjoint(needed):
-        return None
-    if (found := cached.open()) is None:
+    if cached is None or (found := cached.open()) is None:
         return None
     store, bundle = found
-    store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    if FINDINGS not in store.results or not any(name in store.results for name in needed):
+        store.close()
+        return None
     store.cluster_shell = options.get("cluster_shell")
     return SavedAnalysis(store, bundle, store.results[FINDINGS])
 
@@ -54,11 +54,11 @@ def open_if_current(
 ) -> SavedAnalysis | None:
     """Open a saved database as it is; return None if any part of the analysis has to be redone.
 
-    Saved findings are worded without a display zone or a cluster shell, so both need `shows_findings` to be false.
+    Saved findings are worded in UTC and without a cluster shell, so other wordings need `shows_findings` to be false.
     """
     if len(paths) != 1 or not saved.is_saved_database(Path(paths[0])):
         return None
-    same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz", "cluster_shell"}
+    same = SAME_FINDINGS | ({"display_tz"} if shows_findings else {"display_tz", "cluster_shell"})
     if find_unknown_options(options) or any(value for name, value in options.items() if name not in same):
         return None
     store = Store(bare=True)
@@ -67,5 +67,8 @@ def open_if_current(
     if findings is None:
         return None
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    if shows_findings and not store.zone.is_utc:
+        store.close()
+        return None
     store.cluster_shell = options.get("cluster_shell")
     return SavedAnalysis(store, old.bundle, findings)

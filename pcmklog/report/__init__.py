@@ -31,9 +31,6 @@ RENDERERS: dict[str, str] = {
 PAINTERS = {"png": "pcmklog.report.picture.png"}
 """Format -> the module that renders it as bytes."""
 
-CUSTOMER_FORMATS = frozenset({"postmortem", "customer", "outages"})
-"""The formats that are sent to a customer.  By default, `pcmklog analyze` words them in the nodes' own time zone."""
-
 SUFFIXES = {"text": "txt", "postmortem": "postmortem.md", "customer": "customer.html", "outages": "outages.md"}
 """The suffix of a format's file where it is not the format's name."""
 
@@ -103,17 +100,17 @@ def write_reports(
     writer: OutputWriter,
     companions: Iterable[Path] = (),
     *,
-    customer_report: Mapping[str, Any] | None = None,
+    json_report: Mapping[str, Any] | None = None,
 ) -> list[Path]:
     """Write the report in each format, and return the paths in that order.  For `companions`, see `open_batch`.
 
-    If there is a `customer_report`, the `CUSTOMER_FORMATS` are rendered from it.
+    If there is a `json_report`, which has another time zone, the JSON file is rendered from it.
     """
     paths = name_report_files(stem, formats)
     image = paths.get("png") or paths.get("svg")
     with writer.open_batch(stem, companions) as batch:
         for fmt, path in paths.items():
-            own = customer_report if customer_report and fmt in CUSTOMER_FORMATS else report
+            own = json_report if json_report and fmt == "json" else report
             content = _render_file(own, fmt, image.name if image else None)
             with batch.open_file(path) as stream:
                 stream.write(content)

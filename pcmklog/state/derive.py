@@ -44,8 +44,11 @@ def derive(store: Store) -> None:
 
 
 def reword_invariants(store: Store) -> None:
-    """Write the texts that name times again in the display zone; texts in UTC are right already."""
-    if not store.zone.is_utc:
+    """Write the texts that name times again in the display zone."""
+    # A bundle's tables are derived in UTC, but those of its clusters in the display zone of that moment.
+    is_worded_in_utc = store.parent is None and "breach" not in store.temporary_tables
+    if not (store.zone.is_utc and is_worded_in_utc):
+        store.temporary_tables.add("breach")
         for table in ("invariant", "breach"):
             store.execute(f"create or replace temp table {table} as from {table} limit 0")
         with shown_in(store.zone):

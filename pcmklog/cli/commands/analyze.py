@@ -133,8 +133,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         check_output(chosen, to_stdout=to_stdout, show=show)
         from pcmklog.analyze import make_redactor
         from pcmklog.cli.report_files import require_writable_folder
-        from pcmklog.cli.report_zones import ReportPlan, assemble_reports
-        from pcmklog.pipeline import examine
+        from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
 
         if output and not to_stdout:
             require_writable_folder(output)
@@ -142,7 +141,14 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         writer = _make_report_writer(bundles, notes, baseline, reading)
         of_notes = _choose_note_options(notes, bundles, reading)
         without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
-        with prepare_analysis(without_map, () if database else bundles) as options:
+        plan = ReportPlan(
+            chosen,
+            reading,
+            has_summary=not (to_stdout or reading.quiet or CLOSED),
+            application_lines=not no_application_lines,
+            has_asked_for_json=ReportFormat.JSON in formats,
+        )
+        with prepare_analysis(without_map, () if database else bundles, plan.outputs) as options:
             options.update(of_notes)
             options |= {
                 "select": select,
@@ -151,21 +157,15 @@ def analyze(  # noqa: PLR0913 - one parameter an option
                 "window": build_time_selection(window),
             }
             options |= {"baseline": baseline, "incident": incident, "service": service}
-            done = examine(bundles, **options)
+            done = examine_for_plan(bundles, options, plan)
             writer.identify(done.store)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
-            plan = ReportPlan(
-                chosen,
-                reading,
-                has_summary=not (to_stdout or reading.quiet or CLOSED),
-                application_lines=not no_application_lines,
-            )
             report, finish_reports = assemble_reports(done, clean, plan)
         print_warnings(report, local=local)
         if plan.has_summary:  # first, so that it is there whatever becomes of the reports
             write_stdout(f"{render_summary(report, color).rstrip()}\n")
-        report, customer_report = finish_reports()
-        if ReportFormat.HTML in chosen or customer_report:
+        report, json_report = finish_reports()
+        if ReportFormat.HTML in chosen or json_report:
             save_name_map(reading, options["redact"])
         done.store.close()  # rendering reuses its memory
         del done, clean, finish_reports
@@ -175,7 +175,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
             inputs = list_input_paths([*bundles, baseline, database, notes], reading)
             written = save_reports(
-                report, chosen, (output or REPORTS) / stem, inputs, writer, reading, customer_report=customer_report
+                report, chosen, (output or REPORTS) / stem, inputs, writer, reading, json_report=json_report
             )
             if show:
                 open_page(written[chosen.index(ReportFormat.HTML)])
@@ -241,7 +241,7 @@ def save_reports(  # noqa: PLR0913 - what is written, where and how
     writer: OutputWriter,
     reading: ReadOptions,
     *,
-    customer_report: Report | None = None,
+    json_report: Report | None = None,
 ) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, with a number if an input has that name, and say where they are."""
     from pcmklog.cli.report_files import choose_file_stem, require_writable_folder
@@ -253,7 +253,7 @@ def save_reports(  # noqa: PLR0913 - what is written, where and how
     require_writable_folder(wanted.parent)
     stem = choose_file_stem(wanted, is_taken)
     companions = [path for path in name_report_files(stem).values() if not is_input(path, inputs)]
-    written = write_reports(report, formats, stem, writer, companions, customer_report=customer_report)
+    written = write_reports(report, formats, stem, writer, companions, json_report=json_report)
     if not reading.quiet and not CLOSED:
         first, *others = written
         also = ", ".join(path.name.removeprefix(stem.name) for path in others)

@@ -132,6 +132,7 @@ def ask(
     with report_errors(debug=reading.debug):
         from pcmklog import analyze, pipeline
         from pcmklog.cli.model_prompt import PromptRequest, build_prompt
+        from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
         from pcmklog.query.evidence.text import SIZE
         from pcmklog.query.notes.dialogue import Dialogue
 
@@ -142,8 +143,16 @@ def ask(
         request = PromptRequest(
             question, next(iter(names), None), wanted, model.size or SIZE, not writing.no_application_lines
         )
-        with prepare_analysis(replace(reading, redact=not model.real_names, show_secrets=False), bundles) as options:
-            done, standins = pipeline.explain(pipeline.examine(bundles, **options)), options["redact"]
+        plan = ReportPlan(
+            writing.list_formats(),
+            replace(reading, jobs=1),  # the page is made without helper processes
+            has_summary=not (writing.to_stdout or reading.quiet or CLOSED),
+            application_lines=not writing.no_application_lines,
+            has_asked_for_json=ReportFormat.JSON in writing.formats,
+        )
+        for_model = replace(reading, redact=not model.real_names, show_secrets=False)
+        with prepare_analysis(for_model, bundles, plan.outputs) as options:
+            done, standins = pipeline.explain(examine_for_plan(bundles, options, plan)), options["redact"]
             prompt = build_prompt(done, standins, request)
         if model.dry_run:
             write_stdout(prompt.text)
@@ -158,15 +167,12 @@ def ask(
             answer = _ask_model(dialogue, command, prompt.text, quiet=reading.quiet)
         except PcmklogError as error:
             print_error(str(error))
-        report = analyze.build_report(
-            done._replace(notes=answer.sections if answer else ()),
-            secrets=reading.show_secrets,
-            redact=standins if reading.redact else None,
-            page=ReportFormat.HTML in writing.list_formats(),
-            application_lines=not writing.no_application_lines,
-        )
+        done = done._replace(notes=answer.sections if answer else ())
+        clean = analyze.make_redactor(done, secrets=reading.show_secrets, redact=standins if reading.redact else None)
+        _, finish_reports = assemble_reports(done, clean, plan)
+        report, json_report = finish_reports()
         done.store.close()
-        _write_results(report, answer, bundles, writing, reading)
+        _write_results(report, json_report, answer, bundles, writing, reading)
         return choose_exit_status(report) if answer else FAILED
 
 
@@ -236,7 +242,12 @@ def _ask_model(dialogue: Dialogue, command: ModelCommand, prompt: str, *, quiet:
 
 
 def _write_results(
-    report: Report, answer: CheckedAnswer | None, bundles: list[Path], writing: AnswerOptions, reading: ReadOptions
+    report: Report,
+    json_report: Report | None,
+    answer: CheckedAnswer | None,
+    bundles: list[Path],
+    writing: AnswerOptions,
+    reading: ReadOptions,
 ) -> None:
     """Save the notes, print the summary, and write the reports."""
     stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
@@ -256,7 +267,8 @@ def _write_results(
     if not (reading.quiet or CLOSED):
         write_stdout(f"{render_summary(report, writing.color).rstrip()}\n")
         write_stdout(f"Notes: {wanted}.notes.md (to edit, for analyze --notes)\n" if notes else "")
-    written = save_reports(report, formats, wanted, list_input_paths(bundles, reading), writer, reading)
+    inputs = list_input_paths(bundles, reading)
+    written = save_reports(report, formats, wanted, inputs, writer, reading, json_report=json_report)
     if writing.show:
         open_page(written[formats.index(ReportFormat.HTML)])
 

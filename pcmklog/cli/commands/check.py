@@ -41,7 +41,7 @@ def check(
         from pcmklog.analyze import check as check_bundle
         from pcmklog.query import checks
 
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             answer = check_bundle(bundles, **options)
         with use_pager():
             write_stdout(

@@ -55,7 +55,7 @@ def compare(
         if (sequence is None) != (other is None):
             message = "--sequence and --with go together: each names a startup or shutdown."
             raise PcmklogError(message)
-        with prepare_analysis(reading) as options:
+        with prepare_analysis(reading, formats=[fmt]) as options:
             found = compared(bundles, (sequence, other) if sequence and other else None, **options)
         with use_pager():
             write_stdout(render(found, fmt, width=get_terminal_width(100)))

@@ -59,7 +59,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
         _check_combination(fmt, question, prompt=prompt, brief=brief)
         brief_size = (size or text.BRIEF_SIZE) if brief else None
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             name, wanted = next(iter(names), None), build_time_selection(window)
             found, zone = analyze.answer_evidence(
                 bundles, options, name, wanted, summary=not no_summary, question=question, brief_size=brief_size
@@ -71,7 +71,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             else:
                 content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
         if prompt:
-            content = write_prompt(content, found["heading"], found["question"])
+            content = write_prompt(content, found["heading"], found["question"], zone.name)
         with use_pager():
             write_stdout(content)
         return FINE

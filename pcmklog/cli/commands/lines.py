@@ -79,7 +79,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
         bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
         wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
         if count:
-            with prepare_analysis(reading, bundles) as options:
+            with prepare_analysis(reading, bundles, [fmt]) as options:
                 counted = _count_lines(bundles, wanted, count, options, unique=unique)
             with use_pager():
                 all(map(write_stdout, _render_counts(counted, fmt)))
@@ -91,7 +91,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
             from pcmklog.query.timeline.line_tables import render_line_table
 
             shown = partial(render_line_table, fmt=fmt)
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             every = found(bundles, wanted, short_paths=short_paths, **options)
             if names:
                 first = next(every, None)

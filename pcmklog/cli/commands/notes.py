@@ -23,7 +23,7 @@ def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: Read
         bundles, window, names = parse_arguments(bundles, window)
         if names:
             raise PcmklogError(f"{names[0]} does not exist.")
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, ["md"]) as options:
             options["window"] = build_time_selection(window)
             draft = analyze.draft_notes(bundles, **options)
         write_stdout(draft)

@@ -52,7 +52,7 @@ def sequences(
             window = replace(window, around=choose_moment(names.pop(), window.around))
         if len(names) > 1:
             raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             answer = analyze.sequences(bundles, next(iter(names), None), build_time_selection(window), **options)
         with use_pager():
             write_stdout(render_sequences(answer, fmt, get_terminal_width(100)))

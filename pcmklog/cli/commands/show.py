@@ -65,7 +65,7 @@ def show(  # noqa: PLR0913 - one parameter an option
         if len(names) > 1:
             raise PcmklogError(f"Name one resource, not {' and '.join(names)}.")
         resource = names[0] if names else None
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
         with use_pager():
             all(map(write_stdout, (output.render_json if fmt is OutputFormat.JSON else output.render_text)(shown)))

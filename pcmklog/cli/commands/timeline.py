@@ -86,7 +86,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
         protect_inputs(output, list_input_paths(bundles, reading))
         shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
         writer = make_writer(bundles, reading)
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             options["on_read"] = writer.identify if output else None
             if story:
                 content: str | bytes = _render_story(

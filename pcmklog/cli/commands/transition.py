@@ -71,7 +71,7 @@ def transition(
             wanted = " ".join([*names, PREFIX + moment.removeprefix(PREFIX)])
         else:
             wanted = f"around {moment}"
-        with prepare_analysis(reading) as options:
+        with prepare_analysis(reading, formats=[fmt]) as options:
             if fmt is OutputFormat.XML:
                 write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
                 return FINE

@@ -53,7 +53,7 @@ def whois(
         from pcmklog.analyze import whois as found
         from pcmklog.query import profiles
 
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
         with use_pager():
             write_stdout(

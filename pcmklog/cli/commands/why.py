@@ -55,7 +55,7 @@ def why(
         from pcmklog.analyze import why as ask
         from pcmklog.query.why.text import render_json, render_text
 
-        with prepare_analysis(reading, bundles) as options:
+        with prepare_analysis(reading, bundles, [fmt]) as options:
             answer = ask(bundles, name, at, **options)
         with use_pager():
             write_stdout(

@@ -3,19 +3,26 @@
 import re
 from collections import Counter
 from datetime import UTC, datetime, timedelta, tzinfo
+from zoneinfo import ZoneInfo
 
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
+from pcmklog.ingest.time.zone_rules import get_offset, list_changes
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, NODE_TIME, Zone
 
 NODE = "node"
+AUTO = "auto"
+"""The zone of texts for people unless the user chooses one: the zone on which the nodes agree, and otherwise UTC."""
 ZONE_NAME = re.compile(r"(?!UTC|GMT)[A-Za-z]")
 
 
 def parse_display_zone(text: str | None) -> Zone:
-    """Parse `Europe/Berlin`, `utc` or `+08:00`; raise PcmklogError for what is no zone."""
-    if not text or text.lower() in ("utc", "z"):
+    """Parse `Europe/Berlin`, `utc` or `+08:00`; raise PcmklogError for what is no zone.
+
+    Without a bundle there are no nodes that could agree on a zone, so `auto` is UTC.
+    """
+    if not text or text.lower() in ("utc", "z", AUTO):
         return IN_UTC
     rules = parse_zone(text)
     return Zone(rules, text if ZONE_NAME.match(text) else _name_offset(rules))
@@ -26,6 +33,8 @@ def choose_display_zone(store: Store, text: str | None) -> Zone:
 
     Where nothing tells any node's zone, their times are not called UTC.
     """
+    if (text or "").lower() == AUTO and (shared := find_shared_zone(store)):
+        return shared
     wanted = None if (text or "").lower() == NODE else parse_display_zone(text)
     if wanted not in (None, IN_UTC):
         return wanted
@@ -43,13 +52,35 @@ def find_cluster_zone(store: Store) -> Zone | None:
 
 
 def find_shared_zone(store: Store) -> Zone | None:
-    """Return the zone on which all nodes with a known zone agree, or None if they disagree or use UTC."""
-    nodes = LocalTimes(store).nodes.values()
-    offsets = {row.east for row in nodes}
-    if len(offsets) != 1 or offsets == {0}:
+    """Return the zone on which all nodes with a known zone agree, or None if they disagree or use UTC.
+
+    Only the offsets within each node's logs count, so logs that end before daylight saving time does are no objection.
+    """
+    known = LocalTimes(store).nodes
+    nodes = store.table("node")
+    has_unknown_zone = any(node.has_logs and node.name not in known for node in nodes)
+    if has_unknown_zone and any(row.zone_s for row in known.values()):
+        return None  # the logs show only that some clocks were hours apart from the others
+    rules = {node: make_zone(row.zone, row.east) for node, row in known.items()}
+    samples = [
+        (at, get_offset(rules[node.name], at))
+        for node in nodes
+        if node.name in known and node.first_ts is not None
+        for at in _list_sample_times(rules[node.name], node.first_ts, node.last_ts)
+    ]
+    offsets = {offset for _, offset in samples} or {row.east for row in known.values()}
+    if offsets <= {0}:
         return None
-    names = {row.zone for row in nodes if row.zone}
-    return _make_named_zone(names.pop() if len(names) == 1 else None, offsets.pop())
+    names = sorted({own.key for own in rules.values() if isinstance(own, ZoneInfo)})
+    matching = [name for name in names if all(get_offset(ZoneInfo(name), at) == offset for at, offset in samples)]
+    if len(offsets) == 1:  # if the nodes have different names for it, none of the names is right for all
+        return _make_named_zone(names[0] if len(names) == 1 and matching else None, offsets.pop())
+    return _make_named_zone(matching[0], 0) if matching and samples else None
+
+
+def _list_sample_times(rules: tzinfo, first: float, last: float) -> list[float]:
+    """Return the ends of a period, and the times in it at which the offset of a zone changes."""
+    return [first, last, *(change.at for change in list_changes(rules, first, last) if first <= change.at <= last)]
 
 
 def _make_named_zone(name: str | None, east: float) -> Zone:

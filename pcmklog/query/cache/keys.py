@@ -24,6 +24,7 @@ from pcmklog.bundle.pipes import is_pipe, name_pipe
 from pcmklog.common.packaged import USER_TOML
 from pcmklog.database.saved import is_saved_database
 from pcmklog.query.key_options import KeyOptions, list_message_folders
+from pcmklog.words import Zone
 
 COARSE_TICK_NS, COARSE_PERIOD_NS = 10_000_000, 2_000_000_000
 """FAT and some network file systems round times so that a second write within that period may not show."""
@@ -52,9 +53,9 @@ def compute_bundle_key(paths: Sequence[Path], options: KeyOptions) -> str | None
         return None
 
 
-def compute_results_key(options: KeyOptions) -> str | None:
+def compute_results_key(options: KeyOptions, zone: Zone) -> str | None:
     """Return the name of the results for these options; None with the user's rules, which may depend on anything."""
-    wording = options.get("display_tz"), options.get("cluster_shell")
+    wording = zone.name, options.get("cluster_shell")
     chosen = *wording, [*options.get("select", ())], [*options.get("ignore", ())]
     return None if options.get("rules") else hashlib.sha256(ascii(chosen).encode()).hexdigest()[:16]
 

@@ -2,12 +2,12 @@
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from functools import cached_property
 from pathlib import Path
 from typing import Self
 
 from pcmklog.database import atomic_write
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.ingest.time.display import choose_display_zone
 from pcmklog.model import Bundle
 from pcmklog.query.cache import entry, keys
 from pcmklog.query.cache.folder import open_folder, prune_entries
@@ -23,20 +23,17 @@ class CachedBundle:
 
     def __init__(self, path: Path, inputs: Sequence[Path], options: KeyOptions) -> None:
         self.path, self._inputs, self._options = path, inputs, options
-        key = keys.compute_results_key(options)
-        self._results_file = path / f"results-{key}" if key else None
         self._store: Store | None = None
-
-    @cached_property
-    def results(self) -> dict[str, bytes]:
-        """What earlier runs with the same options have computed."""
-        return entry.read_results(self._results_file) if self._results_file else {}
+        self._kept_results: dict[str, bytes] = {}
 
     def open(self) -> tuple[Store, Bundle] | None:
-        """Return the store with all derived tables, and the bundle; None if the bundle has to be read."""
+        """Return the store with all derived tables and earlier results, and the bundle; None if it has to be read."""
         if found := entry.open_entry(self.path):
-            self._store = found[0]
-            self._store.results.add_pickled(self.results)
+            self._store = store = found[0]
+            store.zone = choose_display_zone(store, self._options.get("display_tz"))
+            file = self._locate_results(store)
+            self._kept_results = entry.read_results(file) if file else {}
+            store.results.add_pickled(self._kept_results)
         return found
 
     def keep(self, store: Store, bundle: Bundle) -> None:
@@ -53,14 +50,20 @@ class CachedBundle:
         self._store.join_background()
         if not self.path.is_dir():
             return False
-        if self._results_file and (new := self._store.results.pickle_new(self.results)) and self._is_current():
-            entry.write_results(self._results_file, self.results | new)
+        file = self._locate_results(self._store)
+        if file and (new := self._store.results.pickle_new(self._kept_results)) and self._is_current():
+            entry.write_results(file, self._kept_results | new)
         return True
 
     def abandon(self) -> None:
         """Stop the writing."""
         if self._store:
             self._store.join_background(interrupt=True)
+
+    def _locate_results(self, store: Store) -> Path | None:
+        """Return the file with the results for these options.  Options that lead to the same zone share a file."""
+        key = keys.compute_results_key(self._options, store.zone)
+        return self.path / f"results-{key}" if key else None
 
     def _is_current(self) -> bool:
         return keys.compute_bundle_key(self._inputs, self._options) == self.path.name

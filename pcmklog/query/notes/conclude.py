@@ -18,8 +18,8 @@ from pcmklog.query.notes.entry_keys import (
 )
 from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.grouping import Group, group_sections
-from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
-from pcmklog.query.notes.local_times import describe_local_entry
+from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, ZONE_LABELS, split_label
+from pcmklog.query.notes.local_times import describe_local_entry, find_stated_zone
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import TIME, read_event
 from pcmklog.query.show.files import list_files
@@ -62,7 +62,7 @@ def conclude_notes(
         secrets = knows_secrets = False
     reader = FileReader(done.store, None if secrets else Redactor(done.store))
     checker = CitationChecker(reader, list_files(done.store, done.bundle.links, list), knows_secrets=knows_secrets)
-    writer = _Writer(done, report, checker)
+    writer = _Writer(done, report, checker, sections)
     write = writer.write_for_model if by_model else writer.write
     conclusions = [*map(write, group_sections(report, sections, writer.warn))]
     checker.locate_quotations()
@@ -86,12 +86,12 @@ def conclude_notes(
 class _Writer:
     """Writes the conclusions, and collects the warnings."""
 
-    def __init__(self, done: Examined, report: Report, checker: CitationChecker) -> None:
-        self._zone, self._report, self._checker = done.typed_zone or done.store.zone, report, checker
-        self._done = done
+    def __init__(self, done: Examined, report: Report, checker: CitationChecker, sections: Sequence[Section]) -> None:
+        self._done, self._report, self._checker = done, report, checker
         self._incidents = {row["id"]: row for row in report["incidents"]}
         self.warnings: list[NoteWarning] = []
         self.citations: list[tuple[int, CheckedCitation]] = []
+        self._stated_zone = find_stated_zone(done.store, sections, self.warn)
 
     def warn(self, line: int, text: str) -> None:
         self.warnings.append({"line": line, "text": text})
@@ -146,6 +146,8 @@ class _Writer:
             reason = "This has no known label, such as Cause: or Fix:."
             if split_label(field.text)[0] in CASE_LABELS:
                 reason = '"Case:" is a label only at the top of the notes, or before a number.'
+            elif split_label(field.text)[0] in ZONE_LABELS:
+                reason = '"Time zone:" is a label only at the top of the notes.'
             self.warn(field.line, f"{reason} {KEPT_AS_REMARK}")
         return [*_list_additions(section, "remarks"), *_list_texts(section, UNKNOWN)]
 
@@ -275,14 +277,18 @@ class _Writer:
         """Yield the entries for the timeline; a time without a date is the one nearest to the incident."""
         near = parse_epoch_ms(self._report["bundle"]["span"][1])
         near = parse_epoch_ms(self._incidents[name]["began"]) or near if name in self._incidents else near
+        near_s, zone = near and near / 1000, self._stated_zone or self._done.typed_zone or self._done.store.zone
+        incidents = [self._incidents[name]] if name in self._incidents else [*self._incidents.values()]
         for field in fields:
             cited = None if TIME.match(field.text) else CITED_EVENT.fullmatch(field.text)
             try:
                 if cited:
                     yield self._read_cited_event(cited["place"], cited["text"] or "")
                 else:
-                    yield read_event(field.text, near and near / 1000, self._zone)
-                if hint := describe_local_entry(self._done.store, field.text, self._zone):
+                    yield read_event(field.text, near_s, zone)
+                if self._stated_zone:
+                    continue
+                if hint := describe_local_entry(self._done.store, field.text, zone, near_s, incidents):
                     self.warn(field.line, hint)
             except PcmklogError as error:
                 self.warn(field.line, f"{str(error).removesuffix('.')}. {OMITTED}")

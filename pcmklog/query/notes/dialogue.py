@@ -9,7 +9,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.conclude import conclude_notes
-from pcmklog.query.notes.labels import MODEL_AUTHOR, split_label
+from pcmklog.query.notes.labels import MODEL_AUTHOR, ZONE_LABELS, split_label
 from pcmklog.query.notes.parse import Section, parse_notes
 from pcmklog.report.facts import Report
 from pcmklog.report.notes.note_phrases import is_open
@@ -19,6 +19,7 @@ from pcmklog.words import shown_in
 
 THINKING = re.compile(r"(?s)\A\s*(?:<think>.*?(?:</think>|\Z)|Thinking\.\.\.\n.*?\.\.\.done thinking\.)")
 MAX_RETURNED, MAX_OBJECTIONS = 6_000, 10  # characters of the first answer, and lines on it
+OWN_LABELS = ("author", *ZONE_LABELS)  # pcmklog writes the header itself
 RETRY = """{prompt}
 You have answered:
 
@@ -72,7 +73,7 @@ class Dialogue:
     def _check_answer(self, answer: str) -> CheckedAnswer:
         author = f"{MODEL_AUTHOR} ({self.program})" if self.program else MODEL_AUTHOR
         heading = f"## {self.heading}\n" if self.heading and not answer.startswith(f"## {self.heading}") else ""
-        head, body = f"Author: {author}\n\n", f"{heading}{answer}\n"
+        head, body = f"Author: {author}\nTime zone: {self.done.store.zone.name}\n\n", f"{heading}{answer}\n"
         text = head + (restore_names(body, self.standins, is_redacted=True) if self.standins else body)
         sections = parse_notes(text)
         with shown_in(self.done.store.zone):
@@ -89,10 +90,10 @@ class Dialogue:
 
 
 def _clean_answer(answer: str, prompt: str) -> str:
-    """Return an answer without the model's reasoning, its claim of an author, copies of the form, and controls."""
+    """Return an answer without the model's reasoning, its header, copies of the form, and controls."""
     form = {line for line in prompt.splitlines() if not line.startswith("#") and line}
     lines = (line for line in THINKING.sub("", answer).splitlines() if line.strip() not in form)
-    text = "\n".join(escape_controls(line) for line in lines if split_label(line)[0] != "author").strip()
+    text = "\n".join(escape_controls(line) for line in lines if split_label(line)[0] not in OWN_LABELS).strip()
     if not text:
         raise PcmklogError("The model's command printed no answer.")
     return text

@@ -2,13 +2,14 @@
 
 from importlib.resources import files
 
+from pcmklog.report import use_report_zone
 from pcmklog.report.blocks.model import end_sentence, join_texts, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.notes.anchors import write_heading
-from pcmklog.report.wording import flatten_text
+from pcmklog.report.wording import flatten_text, get_zone_name
 
 MAX_INCIDENTS = 30
 FIELDS = (
@@ -20,12 +21,13 @@ HELP = (
     'Each field replaces one part of the post-mortem. An empty field keeps that part, and "none" removes it.',
     "Keep the headings. You can repeat a label, and use paragraphs, lists and code blocks. Comments are ignored.",
     'Author is your name, or "a language model". Case is the number of the support case.',
+    "Time zone applies to every time that you write without a zone. The comments below use the same zone.",
     "Summary is the title: what was down and why, in one line. Question is what the customer asked.",
     'Cause is the change, the fault and the reaction. Begin an unconfirmed cause with "Not established".',
     "If nothing failed, Cause says what happened. Your Cause also removes pcmklog's evidence and open questions.",
     "Impact is what was down and for how long. Final state is the state at the end of the logs.",
     "Still at risk is what would break the next failover, start or reboot. Open questions is what remains unproven.",
-    'Timeline adds an entry: "Timeline: a1/messages:88213 The bond lost its last port." or "Timeline: 14:20 UTC text".',
+    'Timeline adds an entry: "Timeline: a1/messages:88213 The bond lost its last port." or "Timeline: 14:20 text".',
     'To change an entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
     'Evidence adds a line, which is checked and printed verbatim: a1/messages:88213 "released bond slave" remark',
     "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence.",
@@ -41,9 +43,14 @@ QUESTION = "What failed, why, and what should be done?"
 
 def write_draft(report: Report) -> str:
     """Return a section for each incident, with what the rules found as comments."""
+    with use_report_zone(report):
+        return _write_sections(report)
+
+
+def _write_sections(report: Report) -> str:
     findings = {row["id"]: row for row in report["findings"]}
     accounts = {account.incident["id"]: account for account in list_accounts(Writer(report, "engineer"))}
-    lines = [*map(_write_comment, HELP), "", "Author:", "Case:"]
+    lines = [*map(_write_comment, HELP), "", "Author:", "Case:", f"Time zone: {get_zone_name()}"]
     if not accounts:
         lines += FIELDS
     elif len(split_accounts([*accounts.values()])[0]) > 1:
@@ -70,12 +77,12 @@ def _quote_account(account: Account) -> list[str]:
     return [f"{label}{text}" for label, text in parts.items() if text]
 
 
-def write_prompt(evidence: str, heading: str, question: str = "") -> str:
+def write_prompt(evidence: str, heading: str, question: str = "", zone: str = "UTC") -> str:
     """Return the evidence between instructions; each of its lines is marked, so that none can pass for one of them."""
     template = files(__package__).joinpath("prompt.txt").read_text("utf-8")
     marked = "\n".join(f"| {line}".rstrip() for line in evidence.splitlines())
     return template.format(
-        evidence=marked, heading=heading or "Conclusion", question=flatten_text(question) or QUESTION
+        evidence=marked, heading=heading or "Conclusion", question=flatten_text(question) or QUESTION, zone=zone
     )
 
 

@@ -17,8 +17,9 @@ PART_LABELS = {
 }  # fmt: skip
 """Stored notes may have these words within a value, so they are labels only where no value can continue."""
 PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  # these can have paragraphs and lists
-HEADER = ("author", "case")  # the fields that are about the notes, and not part of a conclusion
+HEADER = ("author", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
+ZONE_LABELS = ("time zone", "timezone")  # these too
 TIMELINE_EDITS = ("hidden_entries", "reworded_entries")
 WITHHELD = "withheld"  # the label of text that got a warning, and that only an engineer sees
 PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry"}  # the customer sees no text of these fields

@@ -1,20 +1,24 @@
 """Compare the times without a zone in notes with the logs, so that none of them silently changes its meaning."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from math import inf
 
-from pcmklog.ingest.time.display import find_shared_zone
+from pcmklog.ingest.time.display import NODE, choose_display_zone, find_shared_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.notes.labels import HEADER, PRIVATE, WITHHELD
 from pcmklog.query.notes.parse import Field, Section
-from pcmklog.query.notes.times import TIME, ZONE
+from pcmklog.query.notes.times import TIME, ZONE, read_event, read_zone
 from pcmklog.query.timeline.time_parser import TimeContext, parse_time
 from pcmklog.query.timeline.zone_hint import MARGIN_S, is_in_logs
 from pcmklog.report.code_blocks import omit_code
+from pcmklog.report.facts import Row
+from pcmklog.report.notes.note_types import NotedEvent
+from pcmklog.report.wording import measure_seconds
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
-from pcmklog.words import IN_UTC, Zone
+from pcmklog.words import IN_UTC, NODE_TIME, Zone
 
 NOT_PROSE = (*HEADER, *PRIVATE, WITHHELD, "evidence")
 CLOCK = r"(?:[01]?\d|2[0-3]):[0-5]\d(?::[0-5]\d)?(?:\.\d+)?(?: ?[ap]m\b)?"
@@ -23,31 +27,69 @@ PERIOD = re.compile(rf"(?<![\w:.+/-])(?P<first>{CLOCK})(?:(?: to | and | ?[-\u20
 QUOTATION = re.compile(r'`[^`\n]*`|"[^"\n]*"')
 
 
-def find_utc_in_prose(store: Store, sections: Sequence[Section]) -> tuple[int, str] | None:
-    """Return the line and text of the first time without a zone in the author's sentences that fits the logs as UTC.
+def find_stated_zone(
+    store: Store, sections: Sequence[Section], warn: Callable[[int, str], None] | None = None
+) -> Zone | None:
+    """Return the zone that the header of the notes states, or None if it states no valid one."""
+    zone = None
+    for field in (field for section in sections for field in section.select("zone")):
+        problem, text = "", field.text.strip("`.")
+        if zone:
+            problem = f"The notes already state the time zone {zone.name}."
+        elif text.lower() in (NODE, NODE_TIME.name):
+            zone = choose_display_zone(store, NODE)
+        else:
+            try:
+                zone = read_zone(text)
+            except PcmklogError as error:
+                problem = f"{str(error).removesuffix('.')}."
+        if problem and warn:
+            warn(field.line, f"{problem} The line is ignored.")
+    return zone
+
+
+def find_time_in_prose(store: Store, sections: Sequence[Section], stated: Zone | None) -> tuple[int, str] | None:
+    """Return the line and text of the first time without a zone in the author's sentences.
 
     pcmklog does not rewrite these sentences, so a reader would misread such a time in a document in another zone.
+    If the notes have no `stated` zone, only a time that matches the logs as UTC counts.
     """
     fields = (field for section in sections for field in section.fields if field.label not in NOT_PROSE)
     for field in fields:
         for time in _list_bare_times(field):
-            if _fits_logs(store, time, IN_UTC):
+            if stated or _fits_logs(store, time, IN_UTC):
                 return field.line, time
     return None
 
 
-def describe_local_entry(store: Store, text: str, zone: Zone) -> str:
-    """Return a warning if the time of a timeline entry misses the logs but would fit in the nodes' zone, or ""."""
+def describe_local_entry(store: Store, text: str, zone: Zone, near: float | None, incidents: Sequence[Row]) -> str:
+    """Return a warning if the time of an entry matches the logs or incidents better in the nodes' zone, or ""."""
     time = TIME.match(text)
-    if time is None or ZONE.match(text, time.end()) or _fits_logs(store, time[1], zone):
+    if time is None or ZONE.match(text, time.end()) or (local := find_shared_zone(store)) is None:
         return ""
-    local = find_shared_zone(store)
-    if local is None or not _fits_logs(store, time[1], local):
+    distance, local_distance = (_measure_distance(read_event(text, near, own), incidents) for own in (zone, local))
+    if _fits_logs(store, time[1], local) and not _fits_logs(store, time[1], zone):
+        problem = " and lies outside the logs"
+    elif local_distance < distance:
+        problem = ", but the same time in the nodes' zone is closer to the incident"
+    else:
         return ""
     return (
-        f"The time {time[1]} was read as {zone.name} and lies outside the logs. "
-        f'If it is the nodes\' local time, write "{time[1]} {local.name}".'
+        f"The time {time[1]} was read as {zone.name}{problem}. "
+        f'If your times are the nodes\' local time, begin the notes with "Time zone: {local.name}". '
+        f'Otherwise, begin them with "Time zone: {zone.name}".'
     )
+
+
+def _measure_distance(event: NotedEvent, incidents: Sequence[Row]) -> float:
+    """Return the seconds between an entry and the nearest of some incidents."""
+    distances = []
+    for incident in incidents:
+        before = measure_seconds(event["at"], incident["began"])
+        after = measure_seconds(incident["recovered"] or incident["ended"] or incident["began"], event["at"])
+        if before is not None and after is not None:
+            distances.append(max(before, after, 0))
+    return min(distances, default=inf)
 
 
 def _list_bare_times(field: Field) -> Iterator[str]:

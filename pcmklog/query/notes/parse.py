@@ -20,6 +20,7 @@ from pcmklog.query.notes.labels import (
     PROSE,
     STEPS,
     WITHHELD,
+    ZONE_LABELS,
     split_label,
 )
 from pcmklog.report.code_blocks import fence_code
@@ -130,6 +131,9 @@ class _Parser:
             case _ if self._is_case_number(block.text):
                 self._open("case", block.line, split_label(block.text)[1])
                 self._last = None
+            case _ if split_label(block.text)[0] in ZONE_LABELS and self._is_in_header():
+                self._open("zone", block.line, split_label(block.text)[1])
+                self._last = None
             case "item":
                 self._add_item(block)
             case _:
@@ -145,6 +149,10 @@ class _Parser:
             return False
         if CASE_NUMBER.fullmatch(value) and not text.startswith(name):
             return True
+        return self._is_in_header()
+
+    def _is_in_header(self) -> bool:
+        """Return whether no conclusion has begun yet."""
         if any(is_reference(own.heading) for own in self.sections):
             return False
         return all(own.label in HEADER for section in self.sections for own in section.fields)

@@ -2,13 +2,14 @@
 
 import re
 from contextlib import suppress
-from datetime import timedelta, timezone, tzinfo
+from datetime import datetime, timedelta, timezone, tzinfo
 
+from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.clock_files import OFFSETS
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
-from pcmklog.query.timeline.time_parser import DAY, TimeContext, parse_time
+from pcmklog.query.timeline.time_parser import DAY, TimeContext, list_readings, parse_time
 from pcmklog.report.notes.note_types import NotedEvent
 from pcmklog.words import Zone, format_iso
 
@@ -33,8 +34,17 @@ def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
         if words := TEXT.fullmatch(rest):
             with suppress(PcmklogError):
                 at = parse_time(time[1], TimeContext(near - DAY / 2, near + DAY / 2, {}, zone))
+                at = min(list_readings(at, zone), key=lambda reading: abs(reading - near))
                 return {"at": format_iso(at), "text": words[1]}
     raise PcmklogError("This has no time such as 14:20 to place it by")
+
+
+def read_zone(text: str) -> Zone:
+    """Return the zone that the header of notes states; raise PcmklogError if it is none, or may mean several."""
+    if (written := ZONE.match(f"{text} ")) and written[0] == text and (rules := _resolve_zone(written)):
+        # The name of the zone has to be one that the report's readers, such as the page, can parse.
+        return parse_display_zone(written["place"] or f"{datetime.now(rules):%:z}".replace("+00:00", "UTC"))
+    return parse_display_zone(text)
 
 
 def _resolve_zone(written: re.Match[str]) -> tzinfo | None:

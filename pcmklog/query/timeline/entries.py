@@ -1,6 +1,5 @@
 """What a timeline shows: entries in the order of the cluster clock, findings, and what each node was meanwhile."""
 
-import logging
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
@@ -57,8 +56,6 @@ update entry set ts = moved.earliest from (
 """
 SPAN = "select min(ts) as first, max(ts) as last from event"
 SPAN_OF_LINES = "select min(first_ts) as first, max(last_ts) as last from source where role = 'log'"
-
-logger = logging.getLogger(__name__)
 
 
 class TimelineEntry(NamedTuple):
@@ -273,9 +270,8 @@ def resolve_time_range(
         return span.first, end
     from pcmklog.query.timeline import time_parser, zone_hint
 
-    known = time_parser.TimeContext(
-        span.first, end, {finding.id: finding.at for finding in findings}, store.zone, incidents
-    )
+    zone, typed = store.range_zone or store.zone, [wanted.around, wanted.since, wanted.until]
+    known = time_parser.TimeContext(span.first, end, {finding.id: finding.at for finding in findings}, zone, incidents)
     since, until = known.first, known.last
     if wanted.around:
         since, until = _resolve_around(wanted.around, wanted.within, known, incidents)
@@ -283,14 +279,12 @@ def resolve_time_range(
     until = time_parser.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:
         raise PcmklogError(f"The time range ends before it begins: {wanted.since} is later than {wanted.until}.")
-    hint = zone_hint.describe_local_time(store, known, [wanted.around, wanted.since, wanted.until])
     if since > until or since > known.last or until < known.first:
-        first, last = time_parser.format_time(known.first, store.zone), time_parser.format_time(known.last, store.zone)
-        logs = f"{first} to {last} {store.zone.name}"
+        first, last = time_parser.format_time(known.first, zone), time_parser.format_time(known.last, zone)
+        logs, hint = f"{first} to {last} {zone.name}", zone_hint.describe_other_zone(store, known, typed)
         subject = "The logs" if of_all_lines else "The cluster's messages"
         raise PcmklogError(f"{subject} have nothing in that time range: they cover {logs}. {hint}".rstrip())
-    if hint:
-        logger.warning("%s", hint)
+    zone_hint.explain_typed_times(store, known, typed, since, until)
     return since, until
 
 

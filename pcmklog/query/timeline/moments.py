@@ -1,20 +1,17 @@
 """Resolve the one time that a question about the cluster's state or configuration is asked for."""
 
-import logging
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline.entries import SPAN
 from pcmklog.query.timeline.time_parser import TimeContext, format_time, parse_time
-from pcmklog.query.timeline.zone_hint import describe_local_time
+from pcmklog.query.timeline.zone_hint import describe_other_zone, explain_typed_times
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
-
-logger = logging.getLogger(__name__)
 
 
 def resolve_moment(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], text: str) -> float:
@@ -26,10 +23,8 @@ def resolve_moment(store: Store, findings: Sequence[Finding], incidents: Sequenc
         raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
     known = TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone, incidents)
     ts = parse_time(text, known)
-    hint = describe_local_time(store, known, [text])
     if ts < int(known.first):
         begin = f"{format_time(known.first, store.zone)} {store.zone.name}"
-        raise PcmklogError(f"The bundle begins later, at {begin}. {hint}".rstrip())
-    if hint:
-        logger.warning("%s", hint)
+        raise PcmklogError(f"The bundle begins later, at {begin}. {describe_other_zone(store, known, [text])}".rstrip())
+    explain_typed_times(store, known, [text], ts)
     return ts

@@ -1,6 +1,6 @@
 """Times as people write them: `14:00`, `2pm`, `Nov 22 06:59:03`, `2026-11-22 06:59`, `-2h`, `f3`, `10 min before f3`.
 
-Where no zone is written, the zone of display is meant (`--display-tz`).
+Where no zone is written, the display zone is meant.
 """
 
 import re
@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import pyparsing as pp
 
+from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import PREFIX, date_incident, find_incident
-from pcmklog.words import Zone, display_zone, local, natural
+from pcmklog.words import NODE_TIME, Zone, display_zone, local, natural
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
@@ -27,9 +28,11 @@ HELP = (
     "10 min before f3"
 )
 MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+ZONE = r"Z|(?:UTC)?[+-]\d\d:?\d\d|UTC|[A-Za-z]+/[\w/+-]+"
+"""A zone as pcmklog prints it, so that a time can be copied together with its zone."""
 TIME_OF_DAY = re.compile(
     r"(?P<hour>\d\d?)(?::(?P<minute>\d\d))?(?::(?P<second>\d\d(?:\.\d+)?))?(?: ?(?P<half>[ap]m))?"
-    r"(?: ?(?P<zone>Z|UTC|[+-]\d\d:?\d\d))?",
+    rf"(?: ?(?P<zone>{ZONE}))?",
     re.IGNORECASE,
 )
 DAYS_AGO = {"today": 0, "yesterday": 1}
@@ -62,6 +65,19 @@ def format_time(ts: float, zone: Zone) -> str:
     return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
 
 
+def format_exact_time(ts: float, zone: Zone) -> str:
+    """Format a time for a command, so that it means the same with every format and display zone."""
+    if zone == NODE_TIME:
+        return format_time(ts, zone)
+    return f"{format_time(ts, zone)} {'UTC' if zone.is_utc else format(local(ts, zone), '%:z')}"
+
+
+def list_readings(ts: float, zone: Zone) -> list[float]:
+    """Return the times at which clocks showed what they showed at `ts`.  There are two when summer time ends."""
+    shown = datetime.fromtimestamp(ts, zone.rules)
+    return sorted({shown.replace(fold=fold).timestamp() for fold in (0, 1)})
+
+
 def parse_duration(text: str) -> float:
     """Parse a duration such as `30s` or `1 h 30 min` into seconds; raise PcmklogError if it is invalid."""
     try:
@@ -86,9 +102,9 @@ def _unit(name: str) -> float:
 @cache
 def _grammar() -> pp.ParserElement:
     """Gives one tuple: its first word says what it is."""
-    zone = r"(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?"
+    zone = rf"(?: ?(?:{ZONE}))?"
     hours = r"\d\d?:\d\d(?::\d\d(?:\.\d+)?)?"
-    iso = pp.Regex(rf"\d{{4}}-\d\d-\d\d(?:[T ]{hours}{zone})?")
+    iso = pp.Regex(rf"\d{{4}}-\d\d-\d\d(?:[T ]{hours}{zone}| (?:{ZONE}))?")
     time_of_day = rf"(?:(?:{hours}|\d\d?)(?: ?[ap]m\b)|{hours})"
     clock = pp.Regex(rf"{time_of_day}{zone}", re.IGNORECASE)
     word = pp.Regex(rf"(?:today|yesterday)(?: +(?:at +)?{time_of_day}{zone})?(?![a-z])", re.IGNORECASE)
@@ -99,8 +115,8 @@ def _grammar() -> pp.ParserElement:
     point = (
         iso.set_parse_action(lambda t: ("iso", t[0]))
         | clock.set_parse_action(lambda t: ("clock", t[0]))
-        | word.set_parse_action(lambda t: ("day", t[0].lower()))
-        | syslog.set_parse_action(lambda t: ("syslog", t[0].lower()))
+        | word.set_parse_action(lambda t: ("day", t[0]))
+        | syslog.set_parse_action(lambda t: ("syslog", t[0]))
         | finding.set_parse_action(lambda t: ("finding", t[0].lower()))
         | incident.set_parse_action(lambda t: ("incident", t[0]))
         | end.set_parse_action(lambda t: (t[0].lower(),))
@@ -146,14 +162,14 @@ def _range(known: TimeContext) -> str:
 
 
 def _absolute(iso: str, text: str, known: TimeContext) -> float:
-    written = iso[:10] + iso[10:].replace(" UTC", "Z").replace("UTC", "Z")
-    if len(written) > 11 and written[12] == ":":  # 2026-11-22 9:15
-        written = f"{written[:11]}0{written[11:]}"
     try:
-        at = datetime.fromisoformat(written[:11] + written[11:].replace(" ", ""))
+        day = date.fromisoformat(iso[:10])
     except ValueError as error:
         raise PcmklogError(f"'{text}' is not a time: {error}.") from error
-    return _seconds(at, known)
+    clock = iso[11:] if iso[11:12].isdigit() else f"0:00{iso[10:]}"
+    if re.match(r"24:00(?::00)?(?![:.])", clock):  # ISO 8601 allows this for the end of a day
+        day, clock = day + timedelta(days=1), f"00{clock[2:]}"
+    return _on(day, clock, text, known)
 
 
 def _last_day(clock: str, text: str, known: TimeContext) -> float:
@@ -166,14 +182,14 @@ def _last_day(clock: str, text: str, known: TimeContext) -> float:
 def _days_ago(words: str, text: str, known: TimeContext) -> float:
     """`yesterday 14:00`: the day before the last one of the logs."""
     day, _, clock = words.partition(" ")
-    date_ = local(known.last, known.zone).date() - timedelta(days=DAYS_AGO[day])
-    return _on(date_, clock.strip().removeprefix("at ").strip() or "0:00", text, known)
+    date_ = local(known.last, known.zone).date() - timedelta(days=DAYS_AGO[day.lower()])
+    return _on(date_, re.sub(r"(?i)^ *(?:at +)?", "", clock) or "0:00", text, known)
 
 
 def _resolve_syslog_timestamp(timestamp: str, text: str, known: TimeContext) -> float:
     """Resolve `dec 26 15:29:40` in the latest year in which the logs cover it, or else in the year nearest to them."""
     month, day, clock = timestamp.split(maxsplit=2)
-    month_number = MONTHS.index(month) + 1
+    month_number = MONTHS.index(month.lower()) + 1
     first_year, last_year = local(known.first, known.zone).year, local(known.last, known.zone).year
     candidates = [
         _on(date(year, month_number, int(day)), clock, text, known)
@@ -196,9 +212,10 @@ def _on(day: date, clock: str, text: str, known: TimeContext) -> float:
     if half:
         hour = hour % 12 + (12 if half == "pm" else 0)
     at = datetime.combine(day, time(hour, minute)) + timedelta(seconds=second)
-    zone = (found["zone"] or "").upper()
-    return _seconds(datetime.fromisoformat(f"{at.isoformat()}{zone.replace('UTC', 'Z')}"), known)
-
-
-def _seconds(at: datetime, known: TimeContext) -> float:
-    return at.replace(tzinfo=at.tzinfo or (known.zone or display_zone()).rules).timestamp()
+    written = found["zone"]
+    if written and "/" not in written:
+        written = written.upper()
+    zone = parse_display_zone(written) if written else known.zone or display_zone()
+    first, second = (at.replace(tzinfo=zone.rules, fold=fold).timestamp() for fold in (0, 1))
+    # When summer time ends, clocks show an hour twice.  Logs may begin after the first of the two.
+    return second if first < int(known.first) <= second else first

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import date_incident
-from pcmklog.query.timeline import time_parser
+from pcmklog.query.timeline import time_parser, zone_hint
 from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
@@ -40,7 +40,10 @@ def find_transitions(
         known = time_parser.TimeContext(
             span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone, incidents
         )
-        chosen = _around(found, time_parser.parse_time(wanted.removeprefix("around ").strip(), known))
+        typed = wanted.removeprefix("around ").strip()
+        moment = time_parser.parse_time(typed, known)
+        zone_hint.explain_typed_times(store, known, [typed], moment)
+        chosen = _around(found, moment)
     else:
         chosen = match_transitions(found, wanted)
     return [replace(add_placement_reasons(store, plan), scores=simulate_scores(store, plan.source)) for plan in chosen]

@@ -6,6 +6,7 @@ from math import ceil, floor
 from textwrap import wrap
 from typing import Any
 
+from pcmklog.query.timeline.time_parser import format_exact_time
 from pcmklog.query.transitions.differences import is_resource_or_node
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
 from pcmklog.report.text.cells import shorten_to_width
@@ -87,14 +88,10 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
             lines.append(f"  {flatten_text(resource)}: {flatten_text(', '.join(mine))}")
     lines += ["", f"Input: {flatten_text(plan.input)}"] if plan.input else []
     lines += wrap(flatten_text(plan.note), width, break_long_words=False, break_on_hyphens=False)
-    since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
+    since, until = format_exact_time(floor(plan.ts), plan.zone), format_exact_time(ceil(plan.until), plan.zone)
     command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
     lines += ["", "Its log:", *wrap_shell_command(flatten_text(command), width)]
     return "\n".join(lines) + "\n"
-
-
-def _second(ts: float, zone: Zone) -> str:
-    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
 
 
 def _stamp(ts: float, zone: Zone) -> str:

@@ -5,6 +5,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from pcmklog.ingest.time.display import AUTO
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.pasted.cib import CibText, begins_in, find_cib
 from pcmklog.query.why.chains import Chains, Json, format_time
@@ -15,7 +16,7 @@ from pcmklog.words import IN_UTC
 
 HEAD_BYTES = 1 << 16
 MAX_BESIDE_BYTES = 1 << 16
-NEED_PIPELINE = ("redact", "display_tz", "database", "rules", "messages")
+NEED_PIPELINE = ("redact", "database", "rules", "messages")
 # Log lines, a mail, and the output of crm_mon or a like command.
 MORE_TO_READ = re.compile(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<resource ")
 
@@ -23,6 +24,8 @@ MORE_TO_READ = re.compile(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<r
 def find_lone_cib(paths: Sequence[Path], options: Mapping[str, Any]) -> CibText | None:
     """Return the CIB if the input is one uncompressed file with little else, and no option needs the pipeline."""
     if len(paths) != 1 or any(options.get(name) for name in NEED_PIPELINE) or not Path(paths[0]).is_file():
+        return None
+    if options.get("display_tz") not in (None, "", AUTO):  # a CIB does not say which zone the nodes use
         return None
     with Path(paths[0]).open("rb") as file:
 

@@ -3,12 +3,13 @@ import { byId } from "./dom.js";
 import { getEntry, readStored, writeStored } from "./draft-storage.js";
 import { LABELS, formatCitation, formatValue, readPlace } from "./notes-format.js";
 import { findStory } from "./story.js";
+import { REPORT_ZONE, canSwitchZone } from "./time.js";
 
 /**
  * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean, caseFields?: Record<string, string>,
  *   plainCause?: string, causeGroup?: string, isForEngineer?: boolean, keepsOthers?: boolean,
  *   withheld?: string[], fields: Record<string, string>}} Section
- * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
+ * @typedef {{author: string, caseNumber?: string, zone: string, sections: Section[]}} Draft
  */
 
 /**
@@ -36,7 +37,7 @@ export function readReportNotes() {
     });
     return { ...section, withheld: [notes?.withheld ?? []].flat(), fields: Object.fromEntries(fields) };
   });
-  return { author: FORM.author, caseNumber: FORM.caseNumber, sections };
+  return { author: FORM.author, caseNumber: FORM.caseNumber, zone: REPORT_ZONE, sections };
 }
 
 export const draft = readReportNotes();
@@ -80,6 +81,8 @@ async function readDraft() {
     if (isDraftPending()) return; /* What was typed meanwhile is newer. */
     Object.assign(draft, readReportNotes());
     draft.author = String(stored.author ?? draft.author);
+    /* A page for the same logs may have had another zone.  A draft without a zone is from a version that showed UTC. */
+    if (stored.sections && canSwitchZone) draft.zone = String(stored.zone ?? "UTC");
     for (const { heading, fields } of draft.sections) {
       const own = stored.sections?.find((/** @type {Section} */ one) => one.heading === heading)?.fields;
       for (const key of Object.keys(fields)) fields[key] = String(own?.[key] ?? fields[key]);

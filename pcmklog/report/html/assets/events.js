@@ -1,11 +1,11 @@
 /* Show the timeline of an incident as a draft of notes changes it.  `--notes` gives the same (narrative/parts/account.py). */
 import { redrawMarks } from "./chart.js";
 import { findAll, make } from "./dom.js";
-import { FORM } from "./draft.js";
+import { FORM, draft } from "./draft.js";
 import { drawQuotation, drawSource, drawWords, findCitedRow, readCitation } from "./noted-text.js";
 import { isRemoval } from "./notes-format.js";
 import { formatPlace } from "./table.js";
-import { formatIso, formatReportTime, formatTime } from "./time.js";
+import { formatIso, formatReportTime, formatTime, makeClock } from "./time.js";
 import { findEdits, listLines, readEdit, readTimedLine } from "./timeline-notes.js";
 
 /** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section */
@@ -43,9 +43,10 @@ function readCitedEntry(line, table) {
 
 /** Return the rows of the field Timeline.  Those that are there already keep their highlighted names. @param {HTMLElement[]} old @param {string[]} lines @param {number} near @param {Table} table */
 function listWrittenRows(old, lines, near, table) {
+  const clock = makeClock(draft.zone) ?? formatReportTime;
   return lines.flatMap((line) => {
     const cited = readCitedEntry(line, table);
-    const { at, text } = cited && table ? { at: table.at[cited.row], text: cited.text } : readTimedLine(line, formatReportTime, near);
+    const { at, text } = cited && table ? { at: table.at[cited.row], text: cited.text } : readTimedLine(line, clock, near);
     if (Number.isNaN(at) || !text) return [];
     const place = old.findIndex((row) => !row.dataset.key && row.dataset.noted === text && readMoment(row) === at);
     const origin = cited && table ? drawOrigin(table, cited.row, cited.place) : [];

@@ -73,7 +73,7 @@ function writeValue(label, lines) {
 }
 
 /** @param {import("./draft.js").Draft} draft */
-export function writeNotes({ author, caseNumber, sections }) {
+export function writeNotes({ author, caseNumber, zone, sections }) {
   const written = sections.flatMap(({ heading, fields, withheld = [] }, at) => {
     const lines = Object.entries(LABELS).flatMap(([key, label]) => splitValues(key, fields[key]).flatMap((value) => writeValue(label, value)));
     /* What pcmklog did not understand has no field, and must not get lost. */
@@ -81,5 +81,5 @@ export function writeNotes({ author, caseNumber, sections }) {
     /* Without any heading, notes on the case would pass for notes on its only incident. */
     return at === 1 || (heading && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
   });
-  return [`Author: ${author}`, ...(caseNumber ? [`Case: ${caseNumber}`] : []), ...written, ""].join("\n");
+  return [`Author: ${author}`, ...(caseNumber ? [`Case: ${caseNumber}`] : []), `Time zone: ${zone}`, ...written, ""].join("\n");
 }

@@ -8,7 +8,6 @@ import { checkExport } from "./export-check.js";
 import { LABELS, TEXT_FIELDS, writeNotes } from "./notes-format.js";
 import { makeStoryMenu, makeTimelineMenu, saveCustomerPage } from "./sharing.js";
 import { followUnpacking, unpackStory } from "./story.js";
-import { REPORT_ZONE } from "./time.js";
 
 /** @type {Record<string, string>} */
 const HINTS = {
@@ -18,7 +17,7 @@ const HINTS = {
   impact: "Who was affected, and how", now: "Steps that restore the service, one on each line", fix: "Steps that remove the cause",
   prevention: "Steps that avoid a recurrence. They replace pcmklog's fix and preventive steps", actions: "What was done or agreed",
   evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong",
-  timeline: `14:20 the customer called (times are in ${REPORT_ZONE})`, hidden_entries: "FILE:LINE, or use the buttons in the timeline",
+  hidden_entries: "FILE:LINE, or use the buttons in the timeline",
   reworded_entries: "FILE:LINE and the new text",
 };
 /** If the report was written with these fields, it no longer has our own texts for them. */
@@ -30,6 +29,7 @@ const status = byId("notes-status");
 const getFields = () => draft.sections[edited.place].fields;
 
 function fillFields() {
+  getField("notes-timeline").placeholder = `14:20 the customer called (times are in ${draft.zone})`;
   for (const [key, text] of Object.entries({ ...getFields(), author: draft.author })) {
     if (getField(`notes-${key}`).value !== text) getField(`notes-${key}`).value = text;
   }

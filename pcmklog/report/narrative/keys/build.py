@@ -251,6 +251,9 @@ def suggest_reading(report: Report) -> str:
     errors = facts.get_rows(report, "open_lines")
     if errors and errors[0].get("at"):
         at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
+        moment = wording.parse_display_time(errors[0]["at"])
+        if moment and (moment.utcoffset() or wording.format_other_zones(report)):
+            at += f" {moment:%:z}"  # the command may run with another default zone than this report has
         command = f"`pcmklog timeline {bundle} --around '{at}' --raw`"
         return f"Read what was logged around the first error that is not explained:\n{command}"
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
