@@ -41,10 +41,13 @@ def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
 
 def read_zone(text: str) -> Zone:
     """Return the zone that the header of notes states; raise PcmklogError if it is none, or may mean several."""
+    with suppress(
+        PcmklogError
+    ):  # first, because a zone such as `CET` has daylight saving time, unlike the abbreviation
+        return parse_display_zone(text)
     if (written := ZONE.match(f"{text} ")) and written[0] == text and (rules := _resolve_zone(written)):
-        # The name of the zone has to be one that the report's readers, such as the page, can parse.
-        return parse_display_zone(written["place"] or f"{datetime.now(rules):%:z}".replace("+00:00", "UTC"))
-    return parse_display_zone(text)
+        return parse_display_zone(f"{datetime.now(rules):%:z}")
+    raise PcmklogError(f"There is no time zone {text} (write a name such as Europe/Berlin, or an offset such as UTC+1)")
 
 
 def _resolve_zone(written: re.Match[str]) -> tzinfo | None:

@@ -9,6 +9,7 @@ from pcmklog.analyze import analyze, examine
 from pcmklog.model import PcmklogError
 from pcmklog.query.cache.keys import compute_results_key
 from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.words import IN_UTC
 from tests.state.placement.cibs import cib, primitive
 from tests.support.paths import SAMPLES
 
@@ -42,7 +43,7 @@ def test_an_unknown_shell_is_refused(run):
 
 
 def test_each_shell_has_its_own_cached_results():
-    assert len({compute_results_key({"cluster_shell": shell}) for shell in (None, "pcs", "crmsh")}) == 3
+    assert len({compute_results_key({"cluster_shell": shell}, IN_UTC) for shell in (None, "pcs", "crmsh")}) == 3
 
 
 def test_a_saved_database_does_not_keep_the_shell_of_an_earlier_run(tmp_path):
