@@ -141,6 +141,13 @@ def test_a_time_in_the_authors_sentence_keeps_its_meaning(run, logs, tmp_path):
     assert "The reports use UTC, because line 1" in done.stderr
 
 
+def test_redaction_keeps_the_name_of_the_zone_if_a_node_is_named_after_its_city(run, tmp_path):
+    logs = bundle(tmp_path, {"perth/messages": write_log("perth"), "perth/etc/timezone": "Australia/Perth\n"})
+    text = write_postmortem(run, logs, "--redact").stdout
+    assert "Australia/Perth" in text
+    assert "perth" not in text.replace("Australia/Perth", "").lower()
+
+
 def check_second_report(path, **options):
     """Check that a second report from the same tables equals that of a new analysis in its zone."""
     done = examine([path], jobs=1, **options)

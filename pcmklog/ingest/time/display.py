@@ -73,8 +73,10 @@ def find_shared_zone(store: Store) -> Zone | None:
         return None
     names = sorted({own.key for own in rules.values() if isinstance(own, ZoneInfo)})
     matching = [name for name in names if all(get_offset(ZoneInfo(name), at) == offset for at, offset in samples)]
-    if len(offsets) == 1:  # if the nodes have different names for it, none of the names is right for all
-        return _make_named_zone(names[0] if len(names) == 1 and matching else None, offsets.pop())
+    if len(offsets) == 1:
+        # Of several names, none is right for all nodes.  Redaction could take a name such as Singapore for a host.
+        has_clear_name = len(names) == 1 and matching and "/" in names[0]
+        return _make_named_zone(names[0] if has_clear_name else None, offsets.pop())
     return _make_named_zone(matching[0], 0) if matching and samples else None
 
 

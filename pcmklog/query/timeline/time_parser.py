@@ -217,5 +217,9 @@ def _on(day: date, clock: str, text: str, known: TimeContext) -> float:
         written = written.upper()
     zone = parse_display_zone(written) if written else known.zone or display_zone()
     first, second = (at.replace(tzinfo=zone.rules, fold=fold).timestamp() for fold in (0, 1))
-    # When summer time ends, clocks show an hour twice.  Logs may begin after the first of the two.
-    return second if first < int(known.first) <= second else first
+    if first >= second:
+        return first
+    # When summer time ends, clocks show an hour twice.  A time is usually copied from a finding or from the logs.
+    repeated = [ts for ts in known.findings.values() if ts and len(list_readings(ts, zone)) > 1]
+    has_only_later_findings = bool(repeated) and all(local(ts, zone).fold for ts in repeated)
+    return second if has_only_later_findings or first < int(known.first) <= second else first

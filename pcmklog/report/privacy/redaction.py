@@ -6,6 +6,7 @@ from itertools import accumulate
 from typing import Literal
 
 from pcmklog.common import automata
+from pcmklog.ingest.time.display import find_shared_zone
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
 from pcmklog.report.privacy.identity.hints import HintedPattern, replace_near_hints
@@ -105,6 +106,7 @@ class Redaction:
         endings = [f".{domain}".encode("utf-8", "surrogatepass") for domain in self._domains]
         self._domain_finder = automata.BytesFinder(endings) if endings else None
         self._addresses: dict[bytes, bytes] = {}  # the replacements of the IPv4 addresses that were met
+        self._zone_names = [zone.name for zone in (store.zone, find_shared_zone(store)) if zone and "/" in zone.name]
 
     def list_domain_owners(self) -> list[str]:
         """Return the labels such as `acme` of acme.de, which are replaced only as part of their domain."""
@@ -116,6 +118,10 @@ class Redaction:
 
     def text(self, text: str) -> str:
         """Replace the names in a text whose secrets are already hidden."""
+        # A host may be called berlin.  `Europe/Node1` would be no time zone, and would give the host's name away.
+        for zone in self._zone_names:
+            if zone in text:
+                return zone.join(map(self.text, text.split(zone)))
         return rewrite_audit_fields(text, self._replace_in_text)
 
     def lines(self, block: bytes) -> bytes:

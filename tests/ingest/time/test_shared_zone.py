@@ -77,6 +77,7 @@ def test_a_typed_time_follows_the_zone_and_can_have_any_zone_that_is_printed(typ
 def test_a_time_in_the_repeated_hour_is_the_one_that_is_meant():
     second = at("2026-10-25T01:30Z")
     assert parse_time("02:30", TimeContext(second - 600, second + 600, {}, BERLIN)) == second
+    assert parse_time("2026-10-25 02:30", TimeContext(at(SUMMER), at(WINTER), {"f1": second + 60}, BERLIN)) == second
     assert parse_time(format_exact_time(second, BERLIN), TimeContext(at(SUMMER), at(WINTER), {})) == second
     assert read_event("02:30 The customer called.", second - 60, BERLIN)["at"] == "2026-10-25T01:30:00.000Z"
 

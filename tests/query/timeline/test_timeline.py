@@ -337,7 +337,8 @@ def test_the_golden_timeline_is_what_the_sample_gives(run, root):
         "timeline", root / f"sample_logs/bundles/{FENCED}.tar.gz", "--raw", "--quiet", "--width", "150",
         "--around", "07:00:05", "--within", "7s", "--min-severity", "warning",
     )  # fmt: skip
-    assert (made.returncode, made.stderr) == (0, "")
+    selected = "pcmklog: The selected time range is 2026-11-22 06:59:58 to 2026-11-22 07:00:12 UTC.\n"
+    assert (made.returncode, made.stderr) == (0, selected)
     golden = (root / f"tests/golden/{FENCED}.timeline.txt").read_text("utf-8").splitlines()
     assert made.stdout.splitlines()[:-1] == golden[:-1]  # the last one counts what is not shown
 
