@@ -19,7 +19,8 @@ VALUES = {
     "<file>:<line>": CITATION,
     "<regex>": "squid",
     "<resource>": "proxy-squid",
-    "<time>": "15:29",
+    "<time>": "08:29",
+    "<the zone that the post-mortem uses>": "UTC-07:00",
     "<exact words of that line>": "systemctl mask squid",
     '<the change, the fault and the cluster\'s reaction, or "Not established." and what you suspect>': CAUSE,
     "<step that removes the cause>": "Unmask the unit.",
@@ -54,7 +55,10 @@ def test_explain_prints_the_guide_unchanged(run):
 @pytest.mark.parametrize("command", [command for command in COMMANDS if "analyze" not in command])
 def test_a_command_of_the_guide_works_and_prints_little(run, database, command):
     done = run(*(database if word == "<bundle>" else word for word in shlex.split(fill_in(command))))
-    assert (done.returncode, done.stderr) == (0, "")
+    assert done.returncode == 0
+    assert re.fullmatch(
+        r"pcmklog: The selected time range is .* UTC-07:00\.\n" if "<time>" in command else "", done.stderr
+    )
     assert "squid" in done.stdout
     assert len(done.stdout.encode()) <= BRIEF_SIZE
 
@@ -100,7 +104,7 @@ def test_brief_lines_have_each_message_once_and_can_be_cited(run, database):
     search = "lines", database, "--grep", "Result of start operation for proxy-squid on px-south"
     day, line = run(*search, "--brief").stdout.splitlines()
     assert len(run(*search, "--unique").stdout.splitlines()) > 1
-    assert re.fullmatch(r"\d{4}-\d\d-\d\d \(UTC\)", day)
+    assert re.fullmatch(r"\d{4}-\d\d-\d\d \(UTC-07:00\)", day)
     _, citation, message = line.split(" ", 2)
     assert message.startswith("pacemaker-controld: ")
     assert "Result of start operation for proxy-squid" in run("show", database, citation).stdout
@@ -131,7 +135,7 @@ def test_an_open_cause_comes_with_the_timeline_and_the_log_before_the_failure(ru
 @pytest.mark.slow
 def test_a_time_range_has_its_timeline_and_the_earlier_commands_on_the_cluster(run, database):
     day = re.search(r"Evidence for i1, from (\S+)", run("evidence", database, "--no-summary").stdout)[1]
-    text = run("evidence", database, "--brief", "--since", f"{day} 15:28:50").stdout
+    text = run("evidence", database, "--brief", "--since", f"{day} 08:28:50").stdout
     timeline, _, commands = text.partition("# Timeline")[2].partition("# Other commands and changes on the cluster")
     assert "proxy-squid" in timeline
     assert ("systemctl mask squid" in timeline, "systemctl mask squid" in commands) == (False, True)
@@ -162,7 +166,8 @@ def test_a_limit_keeps_the_first_lines_and_says_when_there_are_more(run, databas
     assert every[1].split()[0] in advice
     assert run(*search, "--limit", len(every)).stdout.splitlines() == every
     table = run(*search, "--limit", 1, "--format", "json")
-    assert (len(json.loads(table.stdout)["lines"]), table.stderr.strip()) == (1, advice)
+    *_, advice_in_utc = run(*search, "--limit", 1, "--display-tz", "utc").stdout.splitlines()
+    assert (len(json.loads(table.stdout)["lines"]), table.stderr.strip()) == (1, advice_in_utc)
 
 
 @pytest.mark.slow

@@ -99,7 +99,7 @@ def test_lines_are_shown_in_the_zone_that_is_given(run, tmp_path):
     log = tmp_path / "corosync.log"
     log.write_text("Jun  1 10:00:00 node1 pacemakerd[48]:   notice: Starting Pacemaker 1.1.24\n")
     done = run("lines", log, "--year", "2012", "--tz", "+02:00", "--jobs", "1")
-    assert done.stdout.startswith("2012-06-01T08:00:00")
+    assert done.stdout.startswith("2012-06-01T10:00:00+02:00")
 
 
 @pytest.mark.slow

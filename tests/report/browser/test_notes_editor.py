@@ -45,6 +45,7 @@ def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
     assert "Fix: Look:\n  `lsblk`" in again
     assert f"Now: {FIELDS['now']}" in again
     assert "14:20:00.000Z the customer called" in again
+    assert "\nTime zone: UTC\n" in saved
     assert again.count("Evidence:") == saved.count("Evidence:") == 2
 
 
