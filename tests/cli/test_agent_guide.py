@@ -60,6 +60,7 @@ def test_a_command_of_the_guide_works_and_prints_little(run, database, command):
         r"pcmklog: The selected time range is .* UTC-07:00\.\n" if "<time>" in command else "", done.stderr
     )
     assert "squid" in done.stdout
+    assert "15:2" not in done.stdout  # the nodes' time is 08:2x
     assert len(done.stdout.encode()) <= BRIEF_SIZE
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from pcmklog.ingest.time.raw_lines import RawLine
-from pcmklog.words import format_iso
+from pcmklog.words import local
 
 
 class LineLimit:
@@ -24,7 +24,8 @@ class LineLimit:
         """Return a line of advice if `apply` has left out any lines, and otherwise nothing."""
         if self._next is None:
             return ""
+        time = local(self._next.ts, self._next.zone).isoformat(timespec="milliseconds").replace("+00:00", "Z")
         return (
-            f"More lines match, starting at {format_iso(self._next.ts)}. "
+            f"More lines match, starting at {time}. "
             f"To see them, raise `--limit {self._count}`, or narrow the selection.\n"
         )

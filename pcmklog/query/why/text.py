@@ -47,6 +47,11 @@ def render_json(answer: Json) -> str:
 
 def render_text(answer: Json, width: int, *, colour: bool = False) -> str:
     """Return the answer as text: the present state, its incident, what happened, and what is not known."""
+    with shown_in(NODE_TIME if answer["zone"] == NODE_TIME.name else parse_display_zone(answer["zone"])):
+        return _render_in_zone(answer, width, colour=colour)
+
+
+def _render_in_zone(answer: Json, width: int, *, colour: bool) -> str:
     writer = _Writer(answer)
     blocks = make_paragraphs(plain(answer.get("unread", "")), tone="warning")
     blocks += (block for each in answer["explanations"] for block in writer.write_explanation(each))
@@ -59,8 +64,7 @@ def render_text(answer: Json, width: int, *, colour: bool = False) -> str:
         blocks += writer.write_incident(answer["incident"], precautions)
     blocks += make_section("Pacemaker's decisions", make_list(map(writer.write_event, answer["events"])))
     if answer["timeline"]:
-        with shown_in(NODE_TIME if answer["zone"] == NODE_TIME.name else parse_display_zone(answer["zone"])):
-            blocks += make_section("Timeline", [write_event_table(writer, answer["timeline"], "")])
+        blocks += make_section("Timeline", [write_event_table(writer, answer["timeline"], "")])
     blocks += make_section("Findings", list_texts(map(writer.write_finding, answer["findings"])))
     notes = (writer.read_markup(flatten_text(note)) for note in answer["notes"])
     blocks += make_paragraphs(join_texts(*notes, _describe_input(answer)), tone="quiet")
