@@ -132,9 +132,10 @@ def _is_moment(word: str, *, takes_findings: bool) -> bool:
     return AT.fullmatch(word) is not None and not (is_finding and takes_findings)
 
 
-def raise_no_match(names: Sequence[str]) -> NoReturn:
+def raise_no_match(names: Sequence[str], remark: str = "") -> NoReturn:
     """Raise the PcmklogError that says that nothing in the selection mentions the names."""
-    raise PcmklogError(f"The selection does not mention {' or '.join(names)}. `pcmklog whois` finds similar names.")
+    message = f"The selection does not mention {' or '.join(names)}. `pcmklog whois` finds similar names. {remark}"
+    raise PcmklogError(message.rstrip())
 
 
 def suggest_command(word: str) -> str:

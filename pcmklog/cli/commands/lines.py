@@ -11,7 +11,15 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pcmklog.cli import words
-from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors, save_name_map
+from pcmklog.cli.app import (
+    FINE,
+    app,
+    build_line_selection,
+    prepare_analysis,
+    print_remark,
+    report_errors,
+    save_name_map,
+)
 from pcmklog.cli.options import TIME_HELP, FilterOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
@@ -93,9 +101,10 @@ def lines(  # noqa: PLR0913 - one parameter an option
             shown = partial(render_line_table, fmt=fmt)
         with prepare_analysis(reading, bundles, [fmt]) as options:
             every = found(bundles, wanted, short_paths=short_paths, **options)
-            if names:
-                first = next(every, None)
-                every = chain([first], every) if first else words.raise_no_match(names)
+            if first := next(every, None):
+                every = chain([first], every)
+            else:
+                _report_no_match(wanted, options)
         limiter = LineLimit(limit)
         every = condense_lines(every) if brief else every
         with use_pager():
@@ -117,9 +126,20 @@ def _count_lines(bundles: Sequence[Path], wanted: Wanted, span: str, options: Op
         counted = count_lines(drop_copies(analyze.lines(bundles, wanted, **options)), length)
     else:
         counted = analyze.count_lines(bundles, wanted, length, **options)
-    if wanted.about and not counted.counts:
-        words.raise_no_match(wanted.about)
+    if not counted.counts:
+        _report_no_match(wanted, options)
     return counted
+
+
+def _report_no_match(wanted: Wanted, options: Options) -> None:
+    """Say what a search without a result did not cover.  A name that the bundle lacks is an error."""
+    from pcmklog.report.privacy.redactor import NOT_SEARCHED
+
+    remark = "" if options.get("secrets") else NOT_SEARCHED
+    if wanted.about:
+        words.raise_no_match(wanted.about, remark)
+    if remark and (wanted.grep or wanted.where):
+        print_remark(f"No line matches. {remark} To search them too, add --show-secrets.")
 
 
 def _render_counts(counted: LineCounts, fmt: OutputFormat) -> Iterator[str]:

@@ -9,15 +9,16 @@ from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker
 from pcmklog.report.privacy.secrets.search import SecretSearch
 from pcmklog.rules.advice.render import fill_command, fill_text
 from pcmklog.state.config.secret_values import find_secrets
+from tests.support.diagnosis import line, start
 from tests.support.marked_values import MESSAGES, list_leaks, list_losses, read_cases
 from tests.support.paths import ROOT
 
 CASES = read_cases(ROOT / "tests/samples/privacy/values-commands.txt", "word")
 
 
-def hide(line, learned_from=None):
-    found = SecretSearch().find(f"{learned_from or line}\n".encode())
-    return Masker(select_distinctive(found.values | found.guesses)).hide_all([line])[0]
+def hide(text, learned_from=None):
+    found = SecretSearch().find(f"{learned_from or text}\n".encode())
+    return Masker(select_distinctive(found.values | found.guesses)).hide_all([text])[0]
 
 
 def log_with_sudo(command):
@@ -26,8 +27,8 @@ def log_with_sudo(command):
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.text[:60])
 def test_a_line_loses_its_secrets_and_keeps_its_names(case):
-    line = log_with_sudo(case.text) if case.place == "sudo" else MESSAGES[case.place].format(case.text)
-    shown = [hide(line)]
+    text = log_with_sudo(case.text) if case.place == "sudo" else MESSAGES[case.place].format(case.text)
+    shown = [hide(text)]
     assert (list_leaks(case, shown), list_losses(case, shown)) == ([], [])
 
 
@@ -90,3 +91,12 @@ def test_a_path_with_an_ampersand_is_marked_and_quoted_whole():
 def test_a_directory_may_have_any_symbol_but_no_options():
     assert find_secrets("directory", "/srv/C++ Build#2 (Old2026)") == ()
     assert find_secrets("directory", "/srv/a -p tulip") == ((10, 15),)
+
+
+def test_a_search_without_a_result_is_the_same_for_a_right_and_a_wrong_guess(run, tmp_path):
+    logged = line(200, log_with_sudo("/usr/bin/samba-tool user create bob Otter_52"))
+    (log := tmp_path / "messages").write_text("".join([*start(100, "ok"), logged]))
+    right, wrong = (run("lines", log, "--grep", guess) for guess in ("Otter_52", "Otter_53"))
+    assert (right.returncode, right.stdout, right.stderr) == (wrong.returncode, wrong.stdout, wrong.stderr)
+    assert (right.returncode, right.stdout) == (0, "")
+    assert "The search does not cover passwords and other values that pcmklog has hidden." in right.stderr
