@@ -158,8 +158,8 @@ def test_evidence_is_ranked_once_for_each_subject(run, real_cache, folder):
     subjects = [(), ("--prompt", "--question", "Why?"), ("--around", "f1"), ("--size", "4000"), ("--redact",)]
     first = [answer(run("evidence", BUNDLE, *words)) for words in subjects]
     assert first == [answer(run("evidence", BUNDLE, *words, "--no-cache")) for words in subjects]
-    (results,) = entry.glob("results-*")
-    assert sum(name.startswith("evidence ") for name in read_results(results)) == 2
+    names = [name for results in entry.glob("results-*") for name in read_results(results)]  # a file for each zone
+    assert sum(name.startswith("evidence ") for name in names) == 2
 
 
 def test_a_repeated_evidence_loads_no_rule_and_no_reader(run, real_cache, folder):

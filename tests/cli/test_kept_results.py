@@ -128,6 +128,8 @@ def test_each_view_has_the_same_rows_when_it_is_the_first_that_is_asked_for():
 @pytest.mark.parametrize("words", ["sequences s1 --redact", "sql 'from findings'"])
 def test_after_an_analysis_these_load_no_rule_and_no_diagnosis(run, words):
     command, *rest = shlex.split(words)
+    if command == "sequences":  # a text for people needs the results in the nodes' zone
+        ask_cached(analyze.analyze, page=False, display_tz="auto")
     cached = run(command, BUNDLE, *rest, fresh=True, env=os.environ | {"PYTHONPROFILEIMPORTTIME": "1"})
     assert (cached.returncode, cached.stdout) == (0, run(command, BUNDLE, *rest, "--no-cache").stdout)
     assert "pcmklog.query.quick_open" in cached.stderr
