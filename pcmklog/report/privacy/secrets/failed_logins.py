@@ -3,7 +3,7 @@
 from pcmklog.report.privacy.secrets.appearance import is_unlike_account, is_unlike_unix_account
 from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, SecretPattern, make_secret_pattern
 
-USER = NO_QUOTES + r"""(?P<bare>\S+?)(?=["']?(?:[,.:]?(?!\S)|@'|\) \S+ on ))"""
+USER = NO_QUOTES + r"""(?P<bare>\S+?)(?=["']*(?:[,.:]?(?!\S)|@'|\) \S+ on ))"""
 """Ends before the quote or the punctuation of the message."""
 
 
