@@ -119,7 +119,7 @@ def _names(report: Report) -> set[str]:
 
 
 def _head(report: Report) -> dict[str, Any]:
-    bundle, zone = facts.get_section(report, "bundle"), report["display_timezone"]
+    bundle, zone = facts.get_section(report, "bundle"), report.get("display_timezone", IN_UTC.name)
     return {
         **({} if zone == IN_UTC.name else {"display_timezone": zone}),
         "name": bundle.get("name"),

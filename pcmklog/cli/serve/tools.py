@@ -4,7 +4,6 @@ import json
 import re
 from collections.abc import Callable, Iterable
 from functools import cached_property
-from itertools import chain
 from typing import TYPE_CHECKING
 
 from pcmklog import analyze
@@ -53,7 +52,6 @@ class Tools:
         """Search all files for plain text, in any case; with a time (10:56, f3, "10 min before f3") only the logs."""
         from pcmklog.query.search.hits import format_hit
         from pcmklog.query.timeline.rawlines import resolve_line_times
-        from pcmklog.report.privacy.redactor import NOT_SEARCHED
         from pcmklog.timeline import Wanted
 
         nodes = [self._find_true_node(node)] if node else []
@@ -63,10 +61,7 @@ class Tools:
             if since or until
             else None
         )
-        hits = self._search.find(contains, nodes, times)
-        if first := next(hits, None):
-            return (format_hit(hit, contains) for hit in chain([first], hits))
-        return [f"Nothing found. {NOT_SEARCHED}"] if contains else []
+        return (format_hit(hit, contains) for hit in self._search.find(contains, nodes, times))
 
     def show(self, place: str = "", context: int = 5, *, diff: bool = False) -> Iterable[str]:
         """Show FILE[:LINE], or how the file differs between nodes; list the files of a FOLDER/, or else all."""

@@ -14,6 +14,7 @@ from pcmklog.model import PcmklogError, interrupted
 from pcmklog.query.options import Options
 
 PAGE = 20_000  # characters
+NOTHING_FOUND = "Nothing found."
 LINE = re.compile(rf"[^\n]{{0,{PAGE - 1}}}.", re.DOTALL)  # with its line break, or as much as a page holds
 CANCEL = None  # sent in place of a call
 WITHHELD = "The analysis failed. The reason may have true names, so only the server's standard error has it."
@@ -65,6 +66,7 @@ class _Session:
 
     def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> Answer:
         from pcmklog.privacy import standins
+        from pcmklog.report.privacy.redactor import NOT_SEARCHED
         from pcmklog.words import shown_in
 
         with standins.lock_map(self._names), shown_in(self._done.store.zone):
@@ -74,7 +76,9 @@ class _Session:
                 self._tools = None
             self._tools = self._tools or Tools(self._done, self._options, self._check_cancelled)
             try:
-                return Answer("done", cut_page(self._run_tool(name, arguments), page))
+                text = cut_page(self._run_tool(name, arguments), page)
+                is_empty_search = name == "lines" and text == NOTHING_FOUND
+                return Answer("done", f"{text} {NOT_SEARCHED}" if is_empty_search else text)
             except _CancelledError:
                 return Answer("error")
             except PcmklogError as error:
@@ -110,7 +114,7 @@ def cut_page(parts: Iterable[str], page: int) -> str:
                 return f"{text}\n[Continued on page {page + 1}.]"
             number, text = number + 1, ""
         text += line
-    return (text or "Nothing found.") if number == page else "There is no such page."
+    return (text or NOTHING_FOUND) if number == page else "There is no such page."
 
 
 def _describe_bug(error: Exception) -> str:
