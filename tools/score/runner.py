@@ -61,7 +61,8 @@ def run_for_all_formats(
     """Return the report, screen, ticket and page of one run, which is made unless the folder has it."""
     screen = folder / "screen.txt"
     if not screen.exists():
-        formats = ("--format", "json", "--format", "md", "--format", "html")
+        # The texts are compared with the JSON, whose times are always in UTC.
+        formats = ("--format", "json", "--format", "md", "--format", "html", "--display-tz", "utc")
         try:
             done = _run_command(bundles, *options, *formats, "--output", str(folder), run=run)
         except (OSError, subprocess.TimeoutExpired) as error:
