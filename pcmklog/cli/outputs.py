@@ -40,6 +40,19 @@ def is_input(output: Path, inputs: Sequence[Path]) -> bool:
     return False
 
 
+def is_analysed(report: Path, inputs: Sequence[Path]) -> bool:
+    """The same for the path of a report.  An earlier report in an input directory is skipped, so it may be replaced."""
+    from pcmklog.bundle import own_outputs
+
+    if not is_input(report, inputs):
+        return False
+    if is_input(report, [path for path in inputs if not path.is_dir()]):
+        return True
+    with suppress(OSError), report.open("rb") as stream:
+        return not own_outputs.is_own_output(report.name, stream.read(own_outputs.SIGNATURE_BYTES))
+    return True
+
+
 def make_writer(inputs: Iterable[Path | None], reading: ReadOptions) -> OutputWriter:
     """Return the writer for files that quote these inputs.  Files that show passwords are private."""
     from pcmklog.report.output.writer import OutputWriter
@@ -48,7 +61,7 @@ def make_writer(inputs: Iterable[Path | None], reading: ReadOptions) -> OutputWr
 
 
 def _is_read_through(file: Path, path: Path) -> bool:
-    from pcmklog.bundle import machine, own_outputs, parts
+    from pcmklog.bundle import machine, parts
 
     if str(path) == "-":
         return os.path.samestat(file.stat(), os.fstat(0))
@@ -57,11 +70,7 @@ def _is_read_through(file: Path, path: Path) -> bool:
             map(file.samefile, [path, *parts.list_sibling_parts(path)] if parts.is_part_name(path.name) else [path])
         )
     if not machine.is_machine_root(path):
-        if not any(map(path.samefile, file.parents)):
-            return False
-        with suppress(OSError), file.open("rb") as stream:
-            return not own_outputs.is_own_output(file.name, stream.read(own_outputs.SIGNATURE_BYTES))
-        return True
+        return any(map(path.samefile, file.parents))
     places = ((Path(os.path.realpath(path / place)), names) for place, names in machine.PLACES)
     return any(
         file.is_relative_to(place) and re.fullmatch(names, file.relative_to(place).as_posix())

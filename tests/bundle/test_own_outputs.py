@@ -8,7 +8,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.own_outputs import COPY_LISTING, is_own_output
-from pcmklog.cli.outputs import is_input
+from pcmklog.cli.outputs import is_analysed, is_input
 from pcmklog.report import render_bytes
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
@@ -75,9 +75,10 @@ def test_a_report_is_read_if_it_is_named_or_if_there_is_nothing_else(tmp_path):
 
 def test_an_earlier_report_in_the_input_directory_may_be_replaced(tmp_path):
     bundle(tmp_path, ORIGINAL | {"summary": SUMMARY_OF_0_10})
-    assert not is_input(tmp_path / "summary", [tmp_path])
-    assert is_input(tmp_path / "summary", [tmp_path / "summary"])
-    assert is_input(tmp_path / "case/ash/messages", [tmp_path])
+    assert not is_analysed(tmp_path / "summary", [tmp_path])
+    assert is_input(tmp_path / "summary", [tmp_path])  # so `--output` of another command does not overwrite it
+    assert is_analysed(tmp_path / "summary", [tmp_path / "summary"])
+    assert is_analysed(tmp_path / "case/ash/messages", [tmp_path])
 
 
 @pytest.mark.parametrize(

@@ -28,7 +28,7 @@ from pcmklog.cli.options import (
     check_output,
     expand_option_groups,
 )
-from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
+from pcmklog.cli.outputs import is_analysed, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -248,11 +248,11 @@ def save_reports(  # noqa: PLR0913 - what is written, where and how
     from pcmklog.report import name_report_files, write_reports
 
     def is_taken(stem: Path) -> bool:
-        return any(is_input(path, inputs) for path in name_report_files(stem, formats).values())
+        return any(is_analysed(path, inputs) for path in name_report_files(stem, formats).values())
 
     require_writable_folder(wanted.parent)
     stem = choose_file_stem(wanted, is_taken)
-    companions = [path for path in name_report_files(stem).values() if not is_input(path, inputs)]
+    companions = [path for path in name_report_files(stem).values() if not is_analysed(path, inputs)]
     written = write_reports(report, formats, stem, writer, companions, json_report=json_report)
     if not reading.quiet and not CLOSED:
         first, *others = written
