@@ -154,17 +154,17 @@ FORMS: dict[str, Form] = {
         "trouble harmless summary closing survivable lost_peer ready client restated stated obstacle inability results "
         "specific relayed killing hints"
     ),
-    "incidents/leads/consequences.toml": Keys(setting=Keys("path points")),
-    "incidents/leads/leads.toml": Keys(
+    "incidents/comparisons/consequences.toml": Keys(setting=Keys("path points")),
+    "incidents/comparisons/leads.toml": Keys(
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
         topics=Names(Keys("signs words")),
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
-    "incidents/since_success/sentences.toml": Keys(
+    "incidents/comparisons/changes/sentences.toml": Keys(
         opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
     ),
-    "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
+    "incidents/comparisons/changes/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "
         "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices dated_by_last_line",

@@ -3,7 +3,7 @@
 findings/            evidence, caveats and baselines of single findings
 grouping.py          findings -> incidents (`joins.py`), with their outages (`downtime.py`)
 explain.py           incidents -> IncidentReport, by the next five
-diagnosis/           asks why, from the harm (`failures/`) back to trigger and cause, also of the `leads/`
+diagnosis/           asks why, from the harm (`failures/`) back to trigger and cause, also of the `comparisons/`
 assessment.py        decides what is told as trigger, cause, suspect or worse; `grades.py` tells a cause from a symptom
 incident_report.py   all claims (`claims/`) on an incident, each in one part
 end_states.py        the state of services and nodes when the logs end; `stuck_nodes.py` says why a node is out

@@ -7,11 +7,11 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged, is_divergence
 from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ProgramLogged, ShutdownRequested
+from pcmklog.incidents.comparisons.changes.value import RankedChange
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.since_success.value import RankedChange
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_setting, list_ancestors
 from pcmklog.rules.engine.limit import MAX_EVIDENCE

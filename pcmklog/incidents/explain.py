@@ -253,7 +253,7 @@ def _add_key_lines(
     )
     if is_explained and not (report.open_trigger or lacks_act):
         return report
-    from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
+    from pcmklog.incidents.comparisons.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
 
     with contain_errors(store, "the choice of lines"):
         return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
@@ -266,7 +266,7 @@ def _add_changes_since_success(
     """Return the report with the changes since the last success, unless its cause already includes a change."""
     if report.has_originating_change:
         return report
-    from pcmklog.incidents.since_success.search import find_since_success  # noqa: PLC0415 - few incidents need it
+    from pcmklog.incidents.comparisons.changes.search import find_since_success  # noqa: PLC0415 - few incidents need it
 
     with contain_errors(store, "the search for changes since the last success"):
         return replace(report, since_success=find_since_success(store, report, findings, incidents))

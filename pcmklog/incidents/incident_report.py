@@ -47,9 +47,9 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.comparisons.changes.value import SinceSuccess
+    from pcmklog.incidents.comparisons.lead import Lead
     from pcmklog.incidents.decisions import ToldDecision
-    from pcmklog.incidents.leads.lead import Lead
-    from pcmklog.incidents.since_success.value import SinceSuccess
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3

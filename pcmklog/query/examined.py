@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents import tables
+from pcmklog.incidents.comparisons.best import BestLeads, select_best_leads
+from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.best import BestLeads, select_best_leads
-from pcmklog.incidents.leads.collect import find_leads
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding

@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 
-from pcmklog.incidents.leads.lead import Lead
-from pcmklog.incidents.leads.wording import describe_remarks, describe_subject
+from pcmklog.incidents.comparisons.lead import Lead
+from pcmklog.incidents.comparisons.wording import describe_remarks, describe_subject
 from pcmklog.model import Evidence, Line
 from pcmklog.report import facts
 from pcmklog.report.narrative.keys.types import LeadRow

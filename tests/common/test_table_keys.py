@@ -13,11 +13,11 @@ import pytest
 from pcmklog.common import packaged
 from pcmklog.common.table_forms import FORMS, find_kind
 from pcmklog.common.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
+from pcmklog.incidents.comparisons.changes import subsystems
 from pcmklog.incidents.diagnosis import catalogue
 from pcmklog.incidents.diagnosis.moves import releases
 from pcmklog.incidents.diagnosis.suspects.ordering import lacks
 from pcmklog.incidents.sequences import faults
-from pcmklog.incidents.since_success import subsystems
 from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
@@ -42,7 +42,7 @@ LOADERS = {
     "incidents/diagnosis/catalogue/*": catalogue._load_tables.__wrapped__,
     "incidents/diagnosis/release_symptoms.toml": releases._load_symptoms.__wrapped__,
     "incidents/diagnosis/suspects/ordering/lacks.toml": lacks.load_lacks.__wrapped__,
-    "incidents/since_success/subsystems.toml": subsystems.load_subsystems.__wrapped__,
+    "incidents/comparisons/changes/subsystems.toml": subsystems.load_subsystems.__wrapped__,
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],
     "report/log_excerpt/paste_implications.toml": paste_implications.load_implications.__wrapped__,

@@ -1,9 +1,9 @@
 """How leads are ranked, on plain values."""
 
-from pcmklog.incidents.leads.boots import compare_addresses
-from pcmklog.incidents.leads.focus import Focus, Moment, focus_on_span
-from pcmklog.incidents.leads.lead import Lead, rank_leads
-from pcmklog.incidents.since_success.background import group_unit_changes
+from pcmklog.incidents.comparisons.boots import compare_addresses
+from pcmklog.incidents.comparisons.changes.background import group_unit_changes
+from pcmklog.incidents.comparisons.focus import Focus, Moment, focus_on_span
+from pcmklog.incidents.comparisons.lead import Lead, rank_leads
 from pcmklog.model import Line
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import LogLine

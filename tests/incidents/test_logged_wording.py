@@ -4,10 +4,10 @@ import pytest
 
 from pcmklog import analyze, pipeline
 from pcmklog.incidents.claims.observed import ConfigurationChanged
+from pcmklog.incidents.comparisons.changes.candidates import list_candidates
+from pcmklog.incidents.comparisons.changes.sentences import describe_act
 from pcmklog.incidents.diagnosis.citations import cite_change, quote_act
 from pcmklog.incidents.failures.successes import list_joins
-from pcmklog.incidents.since_success.candidates import list_candidates
-from pcmklog.incidents.since_success.sentences import describe_act
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.actions.activities import read_administration
 from tests.support.diagnosis import line, report_of, start

@@ -4,14 +4,14 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, evidence
-from pcmklog.incidents.leads.objects import NamedObject, list_objects, rate_match
-from pcmklog.incidents.since_success.candidates import Candidate
-from pcmklog.incidents.since_success.needs import link_placement
-from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
-from pcmklog.incidents.since_success.search import find_since_success
-from pcmklog.incidents.since_success.sentences import describe_act
-from pcmklog.incidents.since_success.surroundings import link_companions
-from pcmklog.incidents.since_success.value import CommandRan, Failed, Link, PackageChanged, RankedChange
+from pcmklog.incidents.comparisons.changes.candidates import Candidate
+from pcmklog.incidents.comparisons.changes.needs import link_placement
+from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, rank_changes
+from pcmklog.incidents.comparisons.changes.search import find_since_success
+from pcmklog.incidents.comparisons.changes.sentences import describe_act
+from pcmklog.incidents.comparisons.changes.surroundings import link_companions
+from pcmklog.incidents.comparisons.changes.value import CommandRan, Failed, Link, PackageChanged, RankedChange
+from pcmklog.incidents.comparisons.objects import NamedObject, list_objects, rate_match
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.placement.reasons import Reason

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.incidents import storm
-from pcmklog.incidents.leads import collect
+from pcmklog.incidents.comparisons import collect
 from pcmklog.report import render
 from pcmklog.state.hazards import MAX_SEPARATE_UNFENCED
 from tests.support.generated_incidents import HOUR_S, Cluster

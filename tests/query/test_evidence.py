@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 import pytest
 
 from pcmklog import analyze
-from pcmklog.incidents.leads.collect import Leads
-from pcmklog.incidents.leads.focus import focus_on_span
+from pcmklog.incidents.comparisons.collect import Leads
+from pcmklog.incidents.comparisons.focus import focus_on_span
 from pcmklog.model import PcmklogError
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.evidence.text import LISTS, SMALLEST, render_evidence

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.leads.lead import FileWritten, Lead, Relation
+from pcmklog.incidents.comparisons.lead import FileWritten, Lead, Relation
 from pcmklog.model import Line
 from pcmklog.query.page.leads import arrange_changes
 from pcmklog.state.host.peers.peer_files import OWN_FILE

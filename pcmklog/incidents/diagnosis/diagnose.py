@@ -13,6 +13,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, RuledOut, is_misstep
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
+from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
@@ -48,7 +49,6 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line, is_root_cause, is_symptom, quotes_program
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.trace import identify
 from pcmklog.model import Finding

@@ -35,8 +35,8 @@ class Diagnoses:
         if known := next((one for one in (name, by_leads) if one in results), None):
             kept: Diagnosis = unpickle_value(results[known], self._shared)
             return kept
+        from pcmklog.incidents.comparisons.collect import Leads, find_leads  # noqa: PLC0415
         from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
-        from pcmklog.incidents.leads.collect import Leads, find_leads  # noqa: PLC0415
 
         def ask_for_leads() -> Leads | None:
             nonlocal name

@@ -5,10 +5,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.harm import Kind, Success
 from pcmklog.incidents.failures.subjects import ATTRIBUTE, Subject, find_false_starts, is_operation
-from pcmklog.incidents.since_success.value import Failed, LastSuccess
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.daemons import get_family

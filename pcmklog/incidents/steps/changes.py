@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.incidents.comparisons.changes.sentences import load_sentences
+from pcmklog.incidents.comparisons.changes.value import PackageChanged, RankedChange, SinceSuccess
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.undo.effects import invert_move
 from pcmklog.incidents.diagnosis.undo.guard import is_exact
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.since_success.sentences import load_sentences
-from pcmklog.incidents.since_success.value import PackageChanged, RankedChange, SinceSuccess
 from pcmklog.incidents.steps.action import is_restored, render_step
 from pcmklog.rules.advice.plan import Action
 from pcmklog.state.history.change import is_on, is_within

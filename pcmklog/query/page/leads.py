@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Sequence
 
+from pcmklog.incidents.comparisons.collect import find_leads, read_lead_lines
+from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.collect import find_leads, read_lead_lines
-from pcmklog.incidents.leads.lead import Lead
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.report.data.lines.applications import is_of_application

@@ -1,4 +1,4 @@
-"""Word the changes that have a specific link to a failure, from the sentences of `incidents/since_success/`."""
+"""Word the changes that have a specific link to a failure, from the sentences of `incidents/comparisons/changes/`."""
 
 import re
 from collections.abc import Iterator
@@ -7,9 +7,9 @@ from dataclasses import replace
 from pcmklog.incidents.cited_events import find_linked_change, list_undismissed_changes
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.claims.observed import CommandRun
+from pcmklog.incidents.comparisons.changes import sentences
+from pcmklog.incidents.comparisons.changes.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.since_success import sentences
-from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
 from pcmklog.report.narrative.claims import word_command
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Precedes, Statement, list_quotations, settle

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
 from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.comparisons.changes.value import RankedChange
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.shown_events import ShownEntry
-from pcmklog.incidents.since_success.value import RankedChange
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import word_change

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding, is_inferred
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.comparisons.changes.value import FileModified
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.since_success.value import FileModified
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording

@@ -6,12 +6,12 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.cited_events import find_linked_change
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
+from pcmklog.incidents.comparisons.changes.value import PackageChanged
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
-from pcmklog.incidents.since_success.value import PackageChanged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative.context import IncidentContext

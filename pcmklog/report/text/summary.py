@@ -1,6 +1,6 @@
 """The summary for a terminal."""
 
-from pcmklog.report.document.summary import build_summary
+from pcmklog.report.document.full_text import build_summary
 from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 

@@ -3,11 +3,11 @@
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.incidents.comparisons.differs import rate_consequence
 from pcmklog.incidents.diagnosis.collected_state import CHECKS
 from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.refutation import is_refuted
 from pcmklog.incidents.failures.harm import Harm, Success
-from pcmklog.incidents.leads.differs import rate_consequence
 from pcmklog.rules.known.table import COLLECTED_STATES
 from pcmklog.state.history.changes import ChangeHistory
 from tests.support.diagnosis import line, report_of, said, start

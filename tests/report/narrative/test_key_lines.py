@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.leads.lead import FileWritten, Lead
+from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.model import Evidence, Line
 from pcmklog.report import render
 from pcmklog.report.narrative.keys.key_lines import write_key_lines

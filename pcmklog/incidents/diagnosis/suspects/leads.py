@@ -15,6 +15,10 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import Found, HostRecorded, Observed, ProgramLogged
+from pcmklog.incidents.comparisons import lead as kinds
+from pcmklog.incidents.comparisons.collect import Leads
+from pcmklog.incidents.comparisons.lead import Lead
+from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_update
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -27,10 +31,6 @@ from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.incidents.grades import is_dated_by_edit, is_meaning_of_line
-from pcmklog.incidents.leads import lead as kinds
-from pcmklog.incidents.leads.collect import Leads
-from pcmklog.incidents.leads.lead import Lead
-from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.model import GRAVE, Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from pcmklog.report.data.lines.applications import is_of_application, list_evidence
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.comparisons.changes.value import Difference, LoggedError, RankedChange
     from pcmklog.incidents.incident_report import IncidentReport
-    from pcmklog.incidents.since_success.value import Difference, LoggedError, RankedChange
     from pcmklog.model import Section
     from pcmklog.store import Store
 

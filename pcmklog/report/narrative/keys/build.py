@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.observed import NoPlace
+from pcmklog.incidents.comparisons.best import BestLeads
 from pcmklog.incidents.explain import MAX_DIAGNOSED, select_detailed
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.best import BestLeads
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.data.result import Result, list_leading_traps

@@ -1,8 +1,13 @@
 """Write the section "Changes since this last worked" as entries of the post-mortem."""
 
 from pcmklog.incidents.assessment import ReadLine
-from pcmklog.incidents.since_success.sentences import Statement, describe_change, describe_closing, describe_opening
-from pcmklog.incidents.since_success.value import SinceSuccess
+from pcmklog.incidents.comparisons.changes.sentences import (
+    Statement,
+    describe_change,
+    describe_closing,
+    describe_opening,
+)
+from pcmklog.incidents.comparisons.changes.value import SinceSuccess
 from pcmklog.report.narrative.keys.types import ChangesSince, Entry, make_entry
 from pcmklog.words import format_iso
 

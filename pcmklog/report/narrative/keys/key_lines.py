@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
+from pcmklog.incidents.comparisons.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
+from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
-from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.claims import word_act
 from pcmklog.report.narrative.keys.types import Entry, make_entry
