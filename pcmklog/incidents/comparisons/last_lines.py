@@ -1,0 +1,128 @@
+"""Read what a program, its agent and its unit logged last, and compare those lines with the lines of a good run."""
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
+from pcmklog.incidents.failures.concern import Concern
+from pcmklog.incidents.failures.line_ties import AGENT, Tie, is_of_cluster
+from pcmklog.incidents.failures.subjects import Subject, describe_subject
+from pcmklog.incidents.failures.tied_lines import read_tied_lines, reports_trouble
+from pcmklog.model import Finding
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import is_kind
+from pcmklog.store import Store
+
+MAX_LAST_LINES = 6
+MAX_EARLIER_ERRORS = 2  # that take the place of last lines, because the first error often explains the later ones
+MAX_CONTEXT = 2  # usual lines before the first new one
+MAX_COMPARED = 200  # different messages of each run
+UNIT_RESULT = re.compile(
+    r"^Failed to start |Failed with result '(?:exit-code|signal|core-dump)'|code=exited,? status=1(?:/FAILURE)?$"
+    r"|entered failed state|^\S+ failed\.$|: Consumed |^Start(?:ing|ed) "
+)
+"""With these messages, systemd only repeats that a unit started or failed, without saying how."""
+
+
+class ComparedLine(NamedTuple):
+    """A line of a failed run.  It `is_new` if a good run is known, and logged nothing similar."""
+
+    line: LogLine
+    is_new: bool = False
+
+
+def read_resource_lines(store: Store, resource: str, node: str, since: float, until: float) -> list[LogLine]:
+    """Return what the program, the agent and the unit of a resource logged on a node in a time range.
+
+    The resource need not have failed.  Pass the result to `select_last_lines` to get the few lines that are shown.
+    """
+    subject = describe_subject(store, Finding(node, "", until, resources=(resource,), operation="monitor"))
+    return read_run(store, subject, node, since, until) if subject else []
+
+
+def read_run(store: Store, subject: Subject, node: str, since: float, until: float) -> list[LogLine]:
+    """Return the lines that the programs of a subject logged in another of their runs."""
+    if not subject.is_operation:
+        return [line for line in read_lines(store, node, since, until) if _is_of_daemon(line, subject)]
+    run = replace(subject, finding=replace(subject.finding, node=node), since=since, began=since, until=until)
+    return _select_own(read_tied_lines(store, run)[1])
+
+
+def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
+    """Return the lines of a failed operation or daemon, without those of the recovery that followed."""
+    if not subject.is_operation:
+        return read_run(store, subject, subject.finding.node or "", subject.since, subject.until)
+    return _select_own(Concern(store, subject).list_lines())
+
+
+def _select_own(tied: Iterable[tuple[LogLine, Tie]]) -> list[LogLine]:
+    """Return the lines of the program and its agent, and what systemd or the kernel logged about the program."""
+    return [line for line, tie in tied if tie is not Tie.NAME or _is_of_supervisor(line)]
+
+
+def _is_of_supervisor(line: LogLine) -> bool:
+    is_before_exec = line.program.startswith("(")  # systemd's child process logs as `(program)`
+    return is_before_exec or is_kind(line.program, "supervisors") or is_of_cluster(line)
+
+
+def _is_of_daemon(line: LogLine, subject: Subject) -> bool:
+    daemon = subject.finding.daemon
+    if line.program == daemon:
+        return line.level not in ("debug", "trace")
+    return is_kind(line.program, "supervisors") and daemon in line.message
+
+
+def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) -> list[ComparedLine]:
+    """Return about six of the last lines, each message once, and mark those that the `good` run lacks."""
+    distinct = _drop_repeats(lines)
+    informative = [line for line in distinct if not _only_repeats_result(line)] or distinct
+    usual = _drop_repeats(good)
+    compared = [ComparedLine(line, bool(usual) and _find_similar(line, usual) is None) for line in informative]
+    earlier, last = compared[:-MAX_LAST_LINES], compared[-MAX_LAST_LINES:]
+    errors = [one for one in earlier if reports_trouble(one.line) and (one.is_new or not usual)]
+    if errors := errors[:MAX_EARLIER_ERRORS]:
+        return [*errors, *last[len(errors) :]]
+    first_new = next((place for place, one in enumerate(last) if one.is_new), 0)
+    return last[max(first_new - MAX_CONTEXT, 0) :]
+
+
+def _only_repeats_result(line: LogLine) -> bool:
+    return line.program == "systemd" and UNIT_RESULT.search(line.message) is not None
+
+
+def _drop_repeats(lines: Iterable[LogLine]) -> list[LogLine]:
+    """Return the last occurrence of each message.  Pacemaker repeats an agent's error without its level."""
+    last: dict[tuple[str, ...], LogLine] = {}
+    for line in lines:
+        words = list_message_words(line.message)
+        key = words[1:] if words[:1] in (("error",), ("warning",), ("info",)) else words
+        is_relayed = key in last and not line.pid and AGENT.fullmatch(line.program)
+        if key and not is_relayed:
+            last.pop(key, None)
+            last[key] = line
+    distinct = [*last.values()]
+    half = MAX_COMPARED // 2
+    return [*distinct[:half], *distinct[half:][-half:]]
+
+
+def _find_similar(line: LogLine, others: Iterable[LogLine]) -> LogLine | None:
+    """Return the most similar line.  One word can turn a success into an error, so both must agree in that."""
+    rated = ((measure_similarity(line.message, other.message), other) for other in others)
+    similar = [(ratio, other) for ratio, other in rated if ratio and reports_trouble(other) == reports_trouble(line)]
+    return max(similar, key=lambda pair: pair[0])[1] if similar else None
+
+
+def pair_other_values(lines: Sequence[LogLine], good: Sequence[LogLine]) -> list[tuple[LogLine, LogLine]]:
+    """Return the lines that the good run logged with another value, each with that line of the good run."""
+    usual = _drop_repeats(good)
+    pairs: dict[tuple[str, str], tuple[LogLine, LogLine]] = {}
+    for line in _drop_repeats(lines):
+        similar = _find_similar(line, usual)
+        if similar is None or (values := find_other_value(line.message, similar.message)) is None:
+            continue
+        # A program may log one message for each of several addresses or files, in any order.
+        if not any(values[0] in other.message for other in good):
+            pairs.setdefault(values, (line, similar))
+    return [*pairs.values()]
