@@ -293,6 +293,12 @@ def fill_placeholders(
     return PLACEHOLDER.sub(fill, text)
 
 
+def delimit_path(name: str, value: str) -> str:
+    """Return the value of a placeholder for a sentence.  A path with a blank gets quotes, which show where it ends."""
+    is_path_with_blank = name in ("path", "mount point") and value.startswith("/") and " " in value
+    return f'"{value}"' if is_path_with_blank else value
+
+
 def begin_sentence(clause: str) -> str:
     """Capitalise a clause that begins with an article or a pronoun; a name keeps its spelling.
 

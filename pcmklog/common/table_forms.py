@@ -162,7 +162,7 @@ FORMS: dict[str, Form] = {
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
     "incidents/comparisons/changes/sentences.toml": Keys(
-        opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
+        opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS
     ),
     "incidents/comparisons/changes/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(

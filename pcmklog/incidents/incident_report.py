@@ -104,7 +104,6 @@ class IncidentReport:
     is_abridged: bool = False  # it is one of many in a storm, so the logs are not searched for its leads
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)
-    verification: AdviceStep | None = None  # the last check, unless a step has it
     tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
 
     @property

@@ -13,11 +13,9 @@ from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, is_restored, render_step
-from pcmklog.incidents.steps.changes import add_change_steps
 from pcmklog.incidents.steps.choice import choose_repairs
 from pcmklog.incidents.steps.completion import (
     MAX_HARMS,
-    advise_verification,
     complete_actions,
 )
 from pcmklog.incidents.steps.done import find_step_done
@@ -63,8 +61,6 @@ def add_actions(
     left, repairs = _drop_done(store, report, [*actions, *_advise_way_back(store, report)])
     actions, report = note("_drop_done", left), replace(report, repairs=tuple(repairs))
     actions = note("complete_actions", complete_actions(store, report, actions))
-    if report.since_success:
-        actions = note("add_change_steps", add_change_steps(store, report, actions))
     tests = _render_tests(store, report)
     at_stake = _list_hazards_at_stake(report, state, tests)
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
@@ -78,8 +74,7 @@ def add_actions(
         plan = _start_stopped_cluster(store, report, confined, plan, make_plan)
     note("plan_actions", plan.actions)
     prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
-    verification = advise_verification(store, report, plan.actions)
-    return replace(report, tests=tests, plan=plan, verification=verification, prevention=prevention)
+    return replace(report, tests=tests, plan=plan, prevention=prevention)
 
 
 def _list_down_services(report: IncidentReport) -> list[str]:

@@ -14,7 +14,6 @@ STEPS = {
     "service_failure/stopped_by_hand": [
         "only if the cluster has not since moved",
         "--cleanup -r proxy-squid -N px-east",
-        "crm_mon -1rf",
     ],
     "service_start/removed_keyword": ["crm node online lb1", "line 2 of /etc/haproxy/haproxy.cfg", "resource cleanup"],
 }

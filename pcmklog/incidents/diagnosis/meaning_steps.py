@@ -6,9 +6,8 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry, get_step
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.software.facts import Software
 from pcmklog.parsers.software.meanings import LineMeaning
-from pcmklog.rules.advice.render import delimit_path
 from pcmklog.state.config.secret_values import has_secret
-from pcmklog.words import PLACEHOLDER, fill_placeholders
+from pcmklog.words import PLACEHOLDER, delimit_path, fill_placeholders
 
 ALWAYS_KNOWN = ("node", "resource")
 SIGNS = {"refusal": ("error:data guard",), "missing": ("error:missing file",)}

@@ -55,11 +55,6 @@ def is_restored(store: Store, report: IncidentReport) -> bool:
     return is_known and not is_short and all(claim.is_well for claim in report.state)
 
 
-def is_broken(claim: EndState) -> bool:
-    """Return whether the Pacemaker of a node has failed without ending, so that a start would do nothing."""
-    return isinstance(claim, NodeEndState) and claim.state.state == "broken pacemaker"
-
-
 def is_being_reset(report: IncidentReport, node: str | None) -> bool:
     """Return whether a node was fenced, and has logged no boot since."""
     own = (one.state for one in report.state if isinstance(one, NodeEndState) and one.name == node)

@@ -8,12 +8,9 @@ from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.grades import is_root_cause
-from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     has_goal,
-    is_broken,
-    is_doubted,
     is_restored,
     list_started,
     render_step,
@@ -28,7 +25,7 @@ from pcmklog.incidents.steps.lasting_harms import (
 )
 from pcmklog.incidents.steps.stack import advise_on_hung_shutdown, advise_on_stack
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import AdviceStep, Finding, Goal
+from pcmklog.model import Finding, Goal
 from pcmklog.rules.advice.plan import Action, Stage
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS
 from pcmklog.state.host.boots.remote_boots import is_executor_started
@@ -38,7 +35,7 @@ MAX_HARMS = 4  # of each sort
 
 
 def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
-    """Return the actions with those that they leave to do: stop strays, start nodes, lift barriers, and verify.
+    """Return the actions with those that they leave to do: stop strays, start nodes and lift barriers.
 
     What brings a service back without a repair comes first, unless a stray copy of it runs.
     That is stopped before any cleanup, whose probe would find it and restart the service.
@@ -58,15 +55,8 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
     if _must_repair_first(report, barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
-    closing = [*barriers]
-    is_unsure = _is_end_unsure(report, actions, started)
-    if (strays or ways_back or barriers or is_unsure) and (
-        step := render_step(store, report.root, get_step("verify"), {})
-    ):
-        is_urgent = _is_verification_urgent(actions, barriers, is_unsure=is_unsure)
-        closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.FOLLOW_UP))
     waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
-    return _drop_call_for_repair(store, report, [*waiting, *actions, *closing])
+    return _drop_call_for_repair(store, report, [*waiting, *actions, *barriers])
 
 
 def _drop_call_for_repair(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:
@@ -93,32 +83,6 @@ def _must_repair_first(report: IncidentReport, barriers: Sequence[Action]) -> bo
     """Return whether the repair has to precede a step that restores service by lifting a barrier."""
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
     return any(one.restores and (can_wait or has_goal(one.step, FAILURE_CLEARED)) for one in barriers)
-
-
-def _is_verification_urgent(actions: Sequence[Action], barriers: Sequence[Action], *, is_unsure: bool) -> bool:
-    """Return whether the verification belongs to the steps that restore service, because no change comes later."""
-    has_later_change = any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
-    if has_later_change:
-        return False
-    return any(one.restores for one in (*actions, *barriers)) or not is_unsure
-
-
-def advise_verification(store: Store, report: IncidentReport, actions: Sequence[Action]) -> AdviceStep | None:
-    """Return the check with which a post-mortem ends its steps; a first screen has it only where the end is unsure."""
-    is_needed = report.diagnosis and report.grade == "cause" and actions and not is_excerpt(store)
-    is_repaired = report.repairs and is_restored(store, report)
-    step = render_step(store, report.root, get_step("verify"), {}) if is_needed and not is_repaired else None
-    return step if step and not any({*step.commands} <= {*one.step.commands} for one in actions) else None
-
-
-def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: Collection[str | None]) -> bool:
-    """Return whether something is left to come back by itself: a node that is apart or may hang, or a service."""
-    nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
-    is_apart = any(one.state.state == "separated" for one in nodes)
-    may_hang = any((is_doubted(one) or is_broken(one)) and one.name in started for one in report.state)
-    is_indirect = get_impact(report.headline.finding.code).blocks_recovery or not any(one.restores for one in actions)
-    is_down = any(map(is_lasting, report.incident.outages)) and is_indirect
-    return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
 
 
 def _advise_starts(store: Store, report: IncidentReport, started: Collection[str]) -> Iterator[Action]:

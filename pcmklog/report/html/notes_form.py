@@ -26,7 +26,6 @@ WORDS = {
     "quotation": QUOTATION_OPENING,
     "openWork": actions.OPEN_WORK,
     "lateWork": actions.LATE_WORK,
-    "finally": actions.FINALLY,
 }
 """Our words around a draft, so that the scripts have none of their own."""
 PHRASES = {

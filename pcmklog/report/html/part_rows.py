@@ -9,7 +9,6 @@ from pcmklog.report.blocks.model import Block, Section, Text, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html.document import Classes, format_blocks, format_text
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import list_closing_checks
 from pcmklog.report.narrative.parts import (
     actions,
     background,
@@ -132,7 +131,6 @@ def _classify_steps(account: Account) -> Iterator[tuple[str, str]]:
     for kind in STEP_PARTS:
         yield from ((step, f"{kind} {roles.get(step, '')}".strip()) for step in actions.list_our_steps(incident, kind))
     yield from ((step, "test") for step in actions.list_tests(account))
-    yield from ((step, "check") for step in list_closing_checks(incident))
     work = "open-work late" if actions.has_fix(writer, [account]) else "open-work"
     yield from ((step, work) for step in actions.list_open_work(writer, [account]))
 

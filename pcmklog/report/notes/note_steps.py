@@ -68,6 +68,6 @@ def _correct_outline(incident: Incident, ours: Mapping[str, Sequence[str]], *, r
     if not left:
         incident["steps_remark"] = ""
     if replaces_first or not left:
-        incident["verification"], incident["steps_of"] = "", None
+        incident["steps_of"] = None
         incident["required_steps"] = len(incident["now"])
         incident.pop("same_steps_as", None)

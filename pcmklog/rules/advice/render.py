@@ -60,7 +60,7 @@ from pcmklog.rules.advice.step_draft import StepDraft
 from pcmklog.rules.advice.step_guard import StepGuard
 from pcmklog.rules.advice.table import FAILED_STOP, WORKING_FENCING, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
-from pcmklog.words import COMMAND, PLACEHOLDER, STEP, fill_placeholders, laid_out, listing
+from pcmklog.words import COMMAND, PLACEHOLDER, STEP, delimit_path, fill_placeholders, laid_out, listing
 
 REFERENCE = re.compile(r"(?m)^[ \t]*(@(?!goal )[a-z][a-z0-9-]*(?: .*)?)$")
 GOAL = re.compile(r"(?m)(?<!\S)@goal .*$")
@@ -203,12 +203,6 @@ def fill_text(text: str, lookup: Lookup, unnamed_node: str = "the node") -> str:
     return "".join(
         fill_command(part, lookup) if part[:1] == "`" else fill_placeholders(part, look_up_words) for part in parts
     )
-
-
-def delimit_path(name: str, value: str) -> str:
-    """Return the value of a placeholder for a sentence.  A path with a blank gets quotes, which show where it ends."""
-    is_path_with_blank = name in ("path", "mount point") and value.startswith("/") and " " in value
-    return f'"{value}"' if is_path_with_blank else value
 
 
 def fill_command(command: str, lookup: Lookup) -> str:

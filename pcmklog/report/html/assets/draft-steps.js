@@ -64,14 +64,11 @@ export function drawIncidentSteps(section, content) {
   const isWorkLate = ownFix.length > 0 || find(".open-work.late").length > 0;
   const earlyWork = isWorkLate ? [] : work;
   const hasOurs = ourNow.length + ourFix.length > 0;
-  const check = hasOurs ? keep("now", ".check") : [];
-  const isRestoring = now.length + earlyWork.length > 0;
   const prevention = [...keep("prevention"), ...draw(fields, "prevention"), ...draw(caseFields, "prevention")];
   const blocks = drawRuns([
     { lead: "", items: now },
     { lead: WORDS.openWork, items: earlyWork },
-    { lead: earlyWork.length ? WORDS.finally : "", items: isRestoring ? check : [] },
-    { lead: "", items: [...ownFix, ...ourFix, ...keep("test"), ...(isRestoring ? [] : check), ...prevention] },
+    { lead: "", items: [...ownFix, ...ourFix, ...keep("test"), ...prevention] },
     { lead: WORDS.lateWork, items: isWorkLate ? work : [] },
   ]);
   return [...blocks, ...(hasOurs ? findAll(":scope > p.quiet", content) : [])];

@@ -74,7 +74,7 @@ def _write_outline(report: IncidentReport, narrative: PlainNarrative, number: in
         "key_steps": list_key_steps(report),
         "steps_of": _find_subject_of_steps(report),
         "for_engineer": _list_steps_for_engineer(report),
-        "verification": report.verification.text if report.verification else "",
+        "verification": "",
         "steps_remark": _write_steps_remark(report),
         "prevention": [*report.prevention],
         "series": [kill.id for kill in report.series if report.grade != "cause"],
@@ -140,8 +140,7 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
 def _write_steps_remark(report: IncidentReport) -> str:
     """Return what a customer has to know about the steps while a node is not a member."""
     nodes = [state for state in report.state if isinstance(state, NodeEndState) and not state.is_premature]
-    steps = filter(None, (*report.actions, report.verification))
-    entries = filter(None, (load_commands().get(name) for step in steps for name in step.commands))
+    entries = filter(None, (load_commands().get(name) for step in report.actions for name in step.commands))
     if any(node.state.state != "member" for node in nodes) and any(entry.default.on == "any" for entry in entries):
         return 'If a step says "one node" or "any node", choose a node on which the cluster is running.'
     return ""

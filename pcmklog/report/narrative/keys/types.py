@@ -361,7 +361,7 @@ class Incident(Steps):
     series: NotRequired[list[str]]
     same_steps_as: NotRequired[str]  # the first incident, if its required steps do all that those of this one do
     steps_of: str | None  # the finding whose advice goes on from the first action
-    verification: NotRequired[str]  # the check after the last step, unless a step has it
+    verification: NotRequired[str]  # always empty
     steps_remark: NotRequired[str]  # on which nodes the steps can be run
     for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog
     prevention: list[str]
@@ -573,12 +573,6 @@ def has_own_steps(incident: Incident) -> bool:
 def replaces_steps(incident: Incident, kind: str) -> bool:
     """Return whether notes have removed our steps of a kind."""
     return kind in incident.get("noted", {}).get("replaced_steps", ())
-
-
-def list_closing_checks(incident: Incident) -> list[str]:
-    """Return the check that follows our own steps, where none of them has it."""
-    check = incident.get("verification")
-    return [check] if check and incident["actions"] else []
 
 
 def has_disputing_part(parts: NotedParts) -> bool:

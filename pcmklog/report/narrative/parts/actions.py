@@ -7,7 +7,7 @@ from typing import Any
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.narrative.keys.types import Incident, list_closing_checks, replaces_steps
+from pcmklog.report.narrative.keys.types import Incident, replaces_steps
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.notes.note_steps import list_noted_steps
 from pcmklog.words import COMMAND, join_in_order
@@ -16,7 +16,7 @@ HEADING = "What to do"
 READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
 OPEN_WORK = "Finish the planned work:"
 LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
-FINALLY, WHOLE_CASE = "Finally:", "For all incidents:"
+WHOLE_CASE = "For all incidents:"
 MAX_OPEN_WORK = 3
 
 
@@ -99,16 +99,11 @@ def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tupl
     open_work = list_open_work(writer, accounts)
     if not has_fix(writer, accounts):  # else the work could repeat the fault on a good node
         restoring += plan.add(open_work, OPEN_WORK)
-    checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
-    if restoring:
-        restoring += plan.add(checks, FINALLY if plan.has_introductions else "")
-    if restoring or writer.postmortem.get("narrative", {}).get("is_restored", False):
-        checks = []
     preventing = plan.add_case_steps("fix")
     for account in accounts:
-        steps = [*account.incident["fix"], *list_tests(account), *checks, *_list_prevention(account)]
+        steps = [*account.incident["fix"], *list_tests(account), *_list_prevention(account)]
         is_sequence = bool(account.incident.get("precautions"))
-        preventing += plan.add(steps if steps != checks else (), account, is_sequence=is_sequence)
+        preventing += plan.add(steps, account, is_sequence=is_sequence)
     preventing += plan.add_case_steps("prevention")
     preventing += plan.add(open_work, LATE_WORK)
     return restoring, preventing
