@@ -134,15 +134,9 @@ def _is_linked(claim: AnyClaim) -> bool:
 
 
 def find_linked_change(report: IncidentReport) -> RankedChange | None:
-    """Return the most relevant change since the last success, if it has a strong link to the failure.
-
-    Next to an established cause, any shared object is enough for a change that a log shows.
-    """
+    """Return the most relevant change since the last success, if it has a strong link to the failure."""
     change = next(iter(list_undismissed_changes(report)), None)
-    if change is None:
-        return None
-    supports_cause = change.is_linked and report.grade == "cause" and not change.is_only_file_time
-    return change if change.strength == "strong" or supports_cause else None
+    return change if change and change.strength == "strong" else None
 
 
 def list_undismissed_changes(report: IncidentReport) -> list[RankedChange]:

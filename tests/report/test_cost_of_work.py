@@ -52,15 +52,14 @@ def test_the_planned_total_is_that_of_the_work_and_the_other_planned_stops():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("written", "missteps"), [(-2, []), (100, ["not-reloaded"])])
-def test_a_file_from_before_the_start_needs_no_reload(tmp_path, written, missteps):
+def test_the_time_of_a_file_does_not_show_that_a_reload_is_missing(tmp_path):
     files = {f"{node}/etc/corosync/corosync.conf": "totem {\n version: 2\n}\n" for node in ("n1", "n2")}
     rotated = [line for line in RUNNING if line not in startup(0, "n1")]
     folder = write_shop(tmp_path, (400, "n1", "CRON[9]: (root) CMD (true)"), start=rotated, more=files)
-    at = datetime(2026, 11, 2, 10, tzinfo=UTC).timestamp() + written
+    at = datetime(2026, 11, 2, 10, tzinfo=UTC).timestamp() + 100
     for name in files:
         os.utime(folder / name, (at, at))
-    assert [misstep.kind for work in list_work(examine([folder]).store) for misstep in work.missteps] == missteps
+    assert [misstep.kind for work in list_work(examine([folder]).store) for misstep in work.missteps] == []
 
 
 @pytest.mark.slow

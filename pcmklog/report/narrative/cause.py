@@ -16,7 +16,6 @@ from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.changes import describe_edit, describe_linked_changes, list_cited_edits
 from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_entry, word_mechanism
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import (
@@ -81,8 +80,7 @@ def list_cause_sentences(case: IncidentContext) -> list[Prose]:
     if follows_fencing(case):
         companions.append([AFTER_FENCING])
     fault = [opening, word_cause(case, main), _describe_mechanism(main), *companions]
-    edits = [describe_edit(case, edit) for edit in list_cited_edits(case)]
-    return drop_repeats([*describe_linked_changes(case), *edits, *_sort(before), *fault, *_sort(after)])
+    return drop_repeats([*_sort(before), *fault, *_sort(after)])
 
 
 def _list_open_sentences(case: IncidentContext) -> list[Prose]:
@@ -94,7 +92,7 @@ def _list_open_sentences(case: IncidentContext) -> list[Prose]:
     earlier = [one for one in course if -inf < one.at < began - 1] if case.first_failure in case.fencings else []
     later = [sentence for sentence in course if sentence not in earlier]
     failure = [write_cause(case), write_error(case)]
-    return [opening, *_sort(earlier), *failure, *describe_linked_changes(case), *_sort(later)]
+    return [opening, *_sort(earlier), *failure, *_sort(later)]
 
 
 def _describe_shutdown(case: IncidentContext) -> Prose:

@@ -9,7 +9,6 @@ from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.changes import describe_missing_history, list_change_lines
 from pcmklog.report.narrative.claims import word_claim, word_link
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Statement, list_quotations, settle
@@ -35,7 +34,7 @@ def list_doubts(case: IncidentContext) -> list[Prose]:
     """Return the sentences on what remains open about an incident, apart from its possible causes."""
     sentences = [*_describe_inference(case), *_describe_open_failures(case)]
     if case.cause is None:
-        sentences += [*_describe_search(case), *describe_missing_history(case)]
+        sentences += _describe_search(case)
     return drop_repeats(sentences)
 
 
@@ -97,18 +96,16 @@ def _describe_search(case: IncidentContext) -> Iterator[Prose]:
 
 
 def list_possible_causes(case: IncidentContext) -> list[Prose]:
-    """Return the candidates that the logs support, without the changes that the part "Cause" has."""
+    """Return the candidates that the logs support."""
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
     suspects = [claim for claim in report.select_graded("suspect") if claim.family != concluded.NOT_RULED_OUT]
     if case.cause is not None and not is_partly_open:
         suspects = [claim for claim in suspects if _goes_behind_cause(claim)]
-    listed, sentences = list_change_lines(case), []
+    sentences = []
     for claim in list_suspects([claim for claim in suspects if not _is_only_near(claim)]):
-        line = report.find_line(claim)
-        if line is None or (line.file, line.line) not in listed:
-            sentence = word_suspect(claim, line)
-            sentences.append(settle(case, Statement(sentence, list_quotations(sentence, claim.evidence))))
+        sentence = word_suspect(claim, report.find_line(claim))
+        sentences.append(settle(case, Statement(sentence, list_quotations(sentence, claim.evidence))))
     return drop_repeats(sentences)
 
 

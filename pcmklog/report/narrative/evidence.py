@@ -7,14 +7,12 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding, is_inferred
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.comparisons.changes.value import FileModified
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
-from pcmklog.report.narrative.changes import list_cited_edits, list_linked_changes
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
 from pcmklog.report.narrative.keys.types import Waterfall, WaterfallSequence, WaterfallStep
@@ -42,7 +40,6 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
     """Return a quotation of each line in order of time.  Lines without a time, such as settings, come last."""
     proofs: dict[tuple[str | None, str], _Proof] = {}
     candidates = [*_list_boot_lines(case, waterfall)]
-    candidates += _read_entry_lines(case, list_cited_edits(case))
     candidates += (proof for claim in _list_proven(case) for proof in _list_lines(case, claim))
     candidates += _list_further_lines(case)
     for proof in candidates:
@@ -140,10 +137,8 @@ def _find_quoted_line(case: IncidentContext, finding: Finding) -> list[Proof]:
 
 
 def _list_further_lines(case: IncidentContext) -> Iterator[_Proof]:
-    """Yield the lines of the linked changes, of the beginning of the outage, and of the reason for a fencing."""
-    dated: list[tuple[Proof, float | None]] = [
-        (change.proof, change.at) for change in list_linked_changes(case) if not isinstance(change.act, FileModified)
-    ]
+    """Yield the lines of the beginning of the outage, and of the reason for a fencing."""
+    dated: list[tuple[Proof, float | None]] = []
     outage = case.main_outages[0].outage if case.main_outages else None
     if outage and isinstance(outage.began_proof, Line) and outage.sign == "last words":  # the service's own line
         dated.append((outage.began_proof, outage.began))

@@ -3,10 +3,8 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.cited_events import find_linked_change
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
-from pcmklog.incidents.comparisons.changes.value import PackageChanged
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
@@ -55,7 +53,7 @@ def list_cluster_risks(store: Store, reports: Iterable[IncidentReport]) -> list[
             *(() if down else _describe_missing_nodes(store, final, reports)),
             *_describe_fencing(store, final),
             *_describe_links(final),
-            *_describe_hosts(final),
+            *_describe_strays(final),
         ]
     )
 
@@ -132,29 +130,24 @@ def _describe_links(final: FinalState) -> Iterator[Prose]:
         yield say("Corosync link <link> is still down between `<nodes>`", link=link, nodes=nodes)
 
 
-def _describe_hosts(final: FinalState) -> Iterator[Prose]:
-    if final.unloaded:
-        template = "`corosync.conf` was edited on `<nodes>`, and the edit takes effect at the next reload or restart"
-        yield say(template, nodes=[*final.unloaded])
+def _describe_strays(final: FinalState) -> Iterator[Prose]:
     for stray in final.list_strays():
         template = "`<unit>` was started on `<node>` outside the cluster, so `<resource>` may be running twice"
         yield say(template, unit=stray.unit, node=stray.node, resource=stray.resource)
 
 
 def list_incident_risks(case: IncidentContext) -> list[Prose]:
-    """Return whether the fault of an incident can return, or can spread to other nodes."""
-    return drop_repeats([_describe_recurrence(case), *_describe_spread(case)])
+    """Return whether the fault of an incident can return.  Only a proven cause can show that."""
+    return drop_repeats([_describe_recurrence(case)])
 
 
 def _describe_recurrence(case: IncidentContext) -> Prose:
     report, cause = case.report, case.cause
     has_failed = any(finding.severity in GRAVE and not is_setting(finding) for finding in report.findings)
-    if case.is_excerpt or report.repairs or report.diagnosis is None:
+    if cause is None or case.is_excerpt or report.repairs or report.diagnosis is None:
         return []
     if not (has_failed or report.outages or report.is_unrepaired):
         return []
-    if cause is None:
-        return ["The failure can recur until its cause is found."]
     is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
     is_down = is_down or bool(case.select_findings(load_graph().unreachable))
     if isinstance(cause, concluded.UnitOutOfOrder):
@@ -172,8 +165,6 @@ def _describe_missing_fix(report: IncidentReport, cause: AnyClaim) -> Prose:
     is_setting_at_fault = isinstance(cause, Found) and is_setting(cause.finding) and cause.finding.at is None
     if is_open_without_outage or report.is_unrepaired or is_setting_at_fault:
         return ["No fix is logged, so the same failure can happen again."]
-    if any(action.step.effect != "reads" and not action.restores for action in report.plan.actions):
-        return ["No fix was found in the logs, so the failure can recur until the steps below are taken."]
     return []
 
 
@@ -181,21 +172,3 @@ def _is_passing(cause: AnyClaim) -> bool:
     """Return whether a cause is a single act, such as killing a process, which leaves nothing to repair."""
     is_sudden = isinstance(cause, concluded.EffectStands) and get_entry(cause.effect).is_sudden
     return is_sudden or isinstance(cause, ACTS)
-
-
-def _describe_spread(case: IncidentContext) -> Iterator[Prose]:
-    """Yield which other nodes have, or could get, the change that is linked to the failure."""
-    change = find_linked_change(case.report)
-    if change is None or case.report.repairs:
-        return
-    subject = "the change"
-    if isinstance(change.act, PackageChanged):
-        subject = "the change of package `<package>`"
-    values = {"package": getattr(change.act, "package", ""), "node": change.node or ""}
-    if change.other_nodes:
-        template = f"{subject} on `<node>` was also made on `<others>`, so the failure may occur there too"
-        yield say(template, values, others=change.other_nodes)
-    elif isinstance(change.act, PackageChanged) and change.act.verb != "removed":
-        others = [node for node in read_final_state(case.store).nodes if node != change.node]
-        template = f"If {subject} is the cause, the same change on `<others>` can lead to the failure there too"
-        yield say(template, values, others=others) if others else []

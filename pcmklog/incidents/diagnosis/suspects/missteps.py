@@ -66,8 +66,6 @@ def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None
 
     The work `ended`, and the incident of the fault `began`, at the given times.
     """
-    if misstep.kind == "not-reloaded" and is_dated_by_edit(fault):  # the files differed before a reload was due
-        return False
     entry, at = get_entry(misstep.kind), fault.at or began
     latest = max(misstep.at, ended) + (WITHIN_S if entry.within_s is None else entry.within_s)
     is_in_time = misstep.is_open if at is None else misstep.at - SLACK_S <= at <= latest

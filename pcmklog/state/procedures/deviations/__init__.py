@@ -19,7 +19,7 @@ CHECKS: Mapping[str, Check] = {
     "device-answers": corosync.find_silent_device,
     "started": order.find_idle_nodes,
     "service-started": order.find_stopped_service,
-    "loaded": corosync.find_unloaded_files,
+    "loaded": corosync.find_early_reload,
     "stopped-first": corosync.find_running_retiree,
     "forgotten": cib.find_remains_of_node,
     "key-loaded": corosync.find_unloaded_key,

@@ -4,7 +4,6 @@ import re
 from collections.abc import Collection, Iterator
 from math import inf
 
-from pcmklog.model import Line
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.membership.isolation import find_isolation
@@ -118,32 +117,22 @@ def compare_encryption(inspection: Inspection) -> Iterator[Misstep]:
             return
 
 
-def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
-    """Yield that the nodes have the same new corosync.conf, but some got it after the reload, or there was none."""
+def find_early_reload(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that the nodes have the same new corosync.conf, but their logs show that a reload applied another one."""
     store, files, reload = inspection.store, _map_files(inspection), _find_reload(inspection)
     if not files or any(compare_files(inspection)):
         return
     if early := next(compare_encryption(inspection), None):  # that shows it even if the nodes have restarted since
         yield early._replace(kind="reloaded-early")
         return
-    written = {node: version.written for node, version in files.items() if version.written}
-    stale = [
-        node
-        for node, at in written.items()
-        if _runs_with_older_file(store, node, at) or _has_other_links(store, node, files[node])
-    ]
-    if not stale:
-        return
-    first = min(written[node] for node in stale)
-    values = {"behind": listing(stale), "node": stale[0]}
-    if reload:
+    behind = [node for node, version in files.items() if _has_other_links(store, node, version)]
+    if reload and behind:
+        values = {"behind": listing(behind), "node": behind[0]}
         yield Misstep("reloaded-early", reload.ts, reload.proof, values, trigger=reload)
-    else:
-        yield Misstep("not-reloaded", first, Line(files[stale[0]].file.source, 1), values)
 
 
 def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
-    """Return whether a node last set up other links than its file has: a copy can keep the time of its original."""
+    """Return whether a node last set up other links than its file has."""
     events = [*store.events("totem.link_configured", node=node)]
     last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SLACK_S}
     links = list_links(version.file)
