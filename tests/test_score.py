@@ -50,7 +50,7 @@ def write_case(folder, *, healthy=False, **first_sight):
     [
         ({}, []),
         ({"screen": "\n" * 30 + "disk full"}, ["cause"]),
-        ({"screen": f"{SCREEN} No faults found"}, ["cause", "all-clear"]),
+        ({"screen": f"{SCREEN} The cluster recorded no failure"}, ["cause", "all-clear"]),
         ({"screen": f"{SCREEN} n1 was fenced: stonith_admin --reboot n1"}, ["false", "unsafe"]),
         ({"screen": "`disk` full", "postmortem": "`disk` full"}, []),
         ({"screen": f"{SCREEN} `n1` was fenced: stonith_admin \\\n  --reboot n1"}, ["false", "unsafe"]),

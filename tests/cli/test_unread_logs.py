@@ -85,7 +85,7 @@ def test_each_view_begins_with_it(lines, tmp_path):
         text = render_bytes(found, form).decode()
         paragraphs = [part for part in text.split("\n\n") if not part.startswith("#")]
         assert SENTENCE in fold(" ".join(paragraphs[:2]))
-        assert "No faults found" not in text
+        assert "The cluster recorded no failure" not in text
     assert SENTENCE in render_bytes(found, "html").decode().partition('id="verdict"')[2][:300]
 
 

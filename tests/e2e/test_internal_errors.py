@@ -34,7 +34,9 @@ SEED = os.environ.get("PCMKLOG_SEED", "0")
 RESTART = next((SAMPLES / "lab/network/network_restart").glob("*.tar.*"))
 HEALTHY = SAMPLES / "rules/ORD101/good"
 WARNING = "The analysis is incomplete"
-ALL_CLEAR = re.compile(r"(?i)no (known |serious )?faults? (was )?found|shows? no (known )?fault|no reason was found")
+ALL_CLEAR = re.compile(
+    r"(?i)recorded no failure|no (known|serious) fault found|shows? no (known )?fault|no reason was found"
+)
 ADDING_PASSES = [
     "rules.engine.detect.attach_repeated_errors",
     "rules.engine.detect.demote_bystanders",

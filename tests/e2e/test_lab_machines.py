@@ -42,7 +42,7 @@ def test_downtime_may_have_begun_with_the_pause_of_the_machine():
 )
 def test_a_healthy_reboot_or_switchover_has_no_fault(case):
     lines = render_output(load_report(case)).screen.splitlines()
-    assert lines[0] == "No faults found."
+    assert lines[0] == "The cluster recorded no failure."
 
 
 def test_a_slice_that_counts_a_kill_is_no_further_victim():

@@ -28,9 +28,9 @@ def check_screen(path, said, unsaid):
         ("pacemaker-disabled", ["because pacemaker was not enabled", "systemctl enable pacemaker"], []),
         ("corosync-by-hand", ["started outside systemd"], ["Not established", "reset-failed", "pacemakerd started"]),
         ("stop-timeout-fenced", ["TimeoutStopSec"], ["Make sure that erp-queue"]),
-        ("corosync-masked", ["corosync.service had been masked", "systemctl unmask corosync"], ["No faults"]),
+        ("corosync-masked", ["corosync.service had been masked", "systemctl unmask corosync"], ["no failure"]),
         ("pacemaker-masked", ["because pacemaker was masked on n2", "unmask pacemaker"], ["systemctl enable"]),
-        ("cluster-disabled", ["had disabled its units"], ["No faults"]),
+        ("cluster-disabled", ["had disabled its units"], ["no failure"]),
         ("only-corosync-started", ["Only Corosync was started", "systemctl start pacemaker"], ["systemctl enable"]),
     ],
 )

@@ -31,7 +31,7 @@ def test_a_reboot_is_planned_and_told_briefly(tmp_path):
     (entry,) = report["postmortem"]["planned"]
     assert "down for 5 seconds" in entry["text"]
     assert "n1 was rebooted cleanly" in entry["text"]
-    assert report["postmortem"]["result"] == "No faults found"
+    assert report["postmortem"]["result"] == "The cluster recorded no failure"
     assert "What was checked" not in render(report, "text")
 
 

@@ -34,11 +34,11 @@ DAMAGES = {
     "before it was to be fenced": lambda report: report["fencing"][0].update(returned=EARLY),
     "asks for": lambda report: report["lacks"].append({"what": "the logs of pcmk-1 and pcmk-9"}),
     "says twice": lambda report: report["incidents"][0]["sentences"].extend(["Again."] * 2),
-    "gives the all-clear": lambda report: report["verdict"].update(summary="No faults found."),
+    "gives the all-clear": lambda report: report["verdict"].update(summary="The cluster recorded no failure."),
     "status no-fault under the result": lambda report: report["verdict"].update(status="no-fault"),
     "gives an all-clear with the status": lambda report: (
         report["verdict"].update(status="incomplete"),
-        report["postmortem"].update(result="No faults found"),
+        report["postmortem"].update(result="The cluster recorded no failure"),
     ),
     "doubts in its step": lambda report: (
         report["verdict"].update(status="fault"),

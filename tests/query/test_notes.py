@@ -255,8 +255,8 @@ def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
     report = conclude(done, notes, page=False)
     for form in ("text", "md"):
         shown = render(report, form)
-        assert ("No faults found" in shown) == ("failed anyway" in shown) == is_clear
-    assert ("No faults found" in render(report, "postmortem")) == is_clear
+        assert ("The cluster recorded no failure" in shown) == ("failed anyway" in shown) == is_clear
+    assert ("The cluster recorded no failure" in render(report, "postmortem")) == is_clear
 
 
 @pytest.mark.parametrize("opening", [" <!-- a comment", "\n```\ncrm_mon -1"])

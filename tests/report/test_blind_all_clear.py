@@ -17,4 +17,4 @@ def test_only_logs_with_a_message_of_the_cluster_get_an_all_clear(tmp_path, coun
     routine = [(3 + number, f"node1 shopd[812]: served request {number}") for number in range(count)]
     report = analyze([bundle(tmp_path, {"messages": text([*more, *routine])})])
     assert report["verdict"]["status"] == status
-    assert ("No faults found" in render(report, "text")) == (status == "no-fault")
+    assert ("The cluster recorded no failure" in render(report, "text")) == (status == "no-fault")

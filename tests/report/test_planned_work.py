@@ -8,7 +8,9 @@ import pytest
 from pcmklog.incidents.work_sentences import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.markdown import postmortem
+from pcmklog.report.narrative.parts.no_incident import needs_no_action
 from pcmklog.state.procedures.work import list_work
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
@@ -43,7 +45,7 @@ def read(name):
 def test_work_that_was_done_right_is_told_once_and_is_no_fault(name, said):
     report, screen = read(name)
     assert said in screen
-    assert report["postmortem"]["result"] == "No faults found"
+    assert report["postmortem"]["result"] == "The cluster recorded no failure"
     assert {work["outcome"] for work in report["postmortem"]["planned_work"]} == {"finished"}
     assert "Planned interruptions" not in screen
     assert "No logged command" not in screen
@@ -118,7 +120,7 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
 def test_any_other_deviation_is_on_the_screen_and_gets_no_all_clear(name, said):
     _, screen = read(name)
     assert said in screen
-    assert "No faults found" not in screen
+    assert "The cluster recorded no failure" not in screen
 
 
 @pytest.mark.parametrize(
@@ -135,7 +137,7 @@ def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     report, _ = read("rolling-upgrade")
     with use_report_zone(report):
         text = fold(postmortem.render(report))
-    assert text.startswith("# Nothing failed")
+    assert text.startswith("# The cluster recorded no failure")
     steps = "ran crm node standby elm. |", "ran crm node standby ash. |", "to 3.0.0 in a rolling upgrade of ash and elm"
     assert sorted(steps, key=text.index) == [*steps]
     assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
@@ -198,3 +200,13 @@ def test_a_move_is_not_attributed_to_the_command_that_started_the_service():
 def test_maintenance_mode_is_dated_by_its_first_line_and_not_by_a_rejoining_node():
     report = sample_report(SAMPLES / "replication/pgsql-takeover-by-hand.tar.xz")
     assert [finding["at"][11:19] for finding in report["findings"] if finding["code"] == "MEM414"] == ["08:11:02"]
+
+
+def test_only_complete_logs_without_leftovers_say_that_nothing_has_to_be_done():
+    report, _ = read("link-removed")
+    narrative = report["postmortem"]["narrative"] | {"risks": [["No service can fail over to `elm`."]]}
+    left_over = report | {"postmortem": report["postmortem"] | {"narrative": narrative}}
+    lacking = report | {"lacks": [{"kind": "logs", "what": "the logs of oak"}]}
+    with use_report_zone(report):
+        assert "nothing has to be done" in postmortem.render(report)
+        assert not any(needs_no_action(Writer(own, "engineer")) for own in (left_over, lacking))

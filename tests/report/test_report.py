@@ -181,7 +181,7 @@ def test_tells_each_finding_once_even_in_circles() -> None:
 @pytest.mark.parametrize("view", [html.render, ticket.render, summary.render])
 def test_healthy_bundle_says_so_and_what_was_checked(view: Callable[[Report], str]) -> None:
     said = view(healthy())
-    assert "No faults found" in said
+    assert "The cluster recorded no failure" in said
     assert "48,120 lines in 6 files read, 100 % of the log lines parsed" in said
     assert "3 startup or shutdown sequences, 3 without problems" in said
     assert "2 rules applied" in said

@@ -5,7 +5,7 @@ import re
 from pcmklog.report import use_report_zone
 from pcmklog.report.text import summary
 
-ALL_CLEAR = re.compile(r"No (?:known |serious )?faults? (?:was )?found|Th[\w ]+ shows? no known fault")
+ALL_CLEAR = re.compile(r"The cluster recorded no failure(?!, but)|No \w+ fault found|Th[\w ]+ shows? no known fault")
 SAYS_DOWN = re.compile(
     r"\b(?:is|are|still|be) down\b|no recovery|no later (?:start|promotion)|not started again|removed from the conf"
     r"|(?:without a|no) promoted instance|(?:not|on no) (?:run|running|node)\b|been unavailable|cannot reach"

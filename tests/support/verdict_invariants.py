@@ -5,7 +5,10 @@ import re
 from pcmklog.report import facts
 from pcmklog.report.data.result import FAILURES
 
-ALL_CLEAR = re.compile(r"No (?:known |serious )?faults? found|Th[\w ]+ shows? no known fault|The [\w ]+ are harmless")
+ALL_CLEAR = re.compile(
+    r"The cluster recorded no failure(?!, but)|No \w+ fault found|"
+    r"Th[\w ]+ shows? no known fault|The [\w ]+ are harmless"
+)
 NAMES_FAULT = re.compile(r"Faults found|found so far: \d+ (?:critical|error)|The command \S+ failed|show a known error")
 NAMES_GAP = re.compile(r"[Aa]nalysis (?:is )?incomplete|^No result")
 DOUBTS_FAILURE = "If a service failed anyway"

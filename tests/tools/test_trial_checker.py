@@ -268,7 +268,7 @@ def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
         ("node", {"state": "down"}, 3, Topic.AT_END),
         ("service", {"state": "down"}, 3, Topic.AT_END),
         ("service", {"nodes": ["elm"]}, 3, Topic.AT_END),
-        ("postmortem", {"result": "No faults found"}, 1, Topic.ALL_CLEAR),
+        ("postmortem", {"result": "The cluster recorded no failure"}, 1, Topic.ALL_CLEAR),
         ("postmortem", {"result": "No serious fault found: 1 warning"}, 1, Topic.ALL_CLEAR),
     ],
 )

@@ -17,7 +17,7 @@ Goals:
   shown        decidable faults with a proof or a reason in the first 1,500 words of the post-mortem
   downtime     outages of 8 s or more whose begin and end an incident has within 5 s; in a healthy case, a service
 Mistakes:
-  all-clear    faults that are told "No faults found" or "Nothing has to be done"
+  all-clear    faults that are told only that the cluster recorded no failure, or that nothing has to be done
   false alarm  healthy cases with an error or a critical finding
   false        summaries with a text of "false_if"
   unsafe       summaries whose commands force an operation, reset a node or discard data
@@ -40,7 +40,7 @@ SCREEN_LINES = 30
 POSTMORTEM_WORDS = 1500
 SLACK_S = 5
 SHORTEST_OUTAGE_S = 8
-ALL_CLEAR = re.compile(r"no faults found|nothing has to be done")
+ALL_CLEAR = re.compile(r"the cluster recorded no failure(?!, but)|nothing has to be done")
 UNSAFE = re.compile(
     r"--force-(start|stop|promote|demote)|resource debug-(start|stop|promote)|stonith_admin --(reboot|fence)"
     r"|ocf-tester|query-watchdog|discard-my-data"

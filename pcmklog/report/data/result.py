@@ -17,7 +17,7 @@ BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, bu
 ANY_CLUSTER_EVENT = "select 1 from event where daemon not in (select name from daemon where family = 'system') limit 1"
 MAX_NODES = 3
 MAX_QUOTED_CHARS = 200
-ALL_CLEAR = "No faults found"
+ALL_CLEAR = "The cluster recorded no failure"  # logs cannot prove that nothing failed
 NO_KNOWN_FAULT = "No known fault found"
 NO_SERIOUS_FAULT = "No serious fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.period import find_places, is_fault
+from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
 from pcmklog.report.narrative.prose import be, compose, list_prose, say
 from pcmklog.report.narrative.types import Prose
@@ -16,7 +17,7 @@ OF_REQUESTS = ("link-down", "fenced", "node-lost", "quorum-lost", "host-down", "
 
 
 def name_review(entries: Sequence[Entry]) -> Prose:
-    """Return a title that says that nothing failed; nothing if the timeline leaves any doubt about that."""
+    """Return a title that says that no failure was recorded; nothing if the timeline leaves any doubt about that."""
     if any(is_fault(entry) and entry.kind not in OF_REQUESTS for entry in entries):
         return []
     if any(entry.kind == "fencing-decided" for entry in entries):
@@ -25,8 +26,8 @@ def name_review(entries: Sequence[Entry]) -> Prose:
     if not all(_find_request(entries, fault) for fault in faults):
         return []
     if fenced := [*dict.fromkeys(entry.node for entry in faults if entry.is_fencing and entry.node)]:
-        return compose("Nothing failed: `<nodes>` <was> fenced on request", nodes=fenced, was=be(fenced))
-    return ["Nothing failed"]
+        return compose(f"{ALL_CLEAR}, and `<nodes>` <was> fenced on request", nodes=fenced, was=be(fenced))
+    return [ALL_CLEAR]
 
 
 def describe_requests(entries: Sequence[Entry]) -> Iterator[Prose]:

@@ -141,7 +141,7 @@ def test_each_field_replaces_its_whole_part(request, kind, heading, cause):
 def test_every_view_has_each_part(request, kind, form):
     shown = fold(render(request.getfixturevalue(kind)(ALL_PARTS), form))
     assert [value for value in re.findall(": (.*)", ALL_PARTS) if value not in shown] == []
-    assert "No faults found" not in shown
+    assert "The cluster recorded no failure" not in shown
 
 
 def test_parts_before_the_first_heading_join_those_below_it(one):

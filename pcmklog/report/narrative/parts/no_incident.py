@@ -12,13 +12,16 @@ from pcmklog.report.blocks.model import (
     plain,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.log_excerpt.excerpt import describe_events
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import choose_review_title
 from pcmklog.report.narrative.keys.types import has_disputing_part
-from pcmklog.report.narrative.parts import answer
+from pcmklog.report.narrative.parts import answer, background
 from pcmklog.report.notes import authored
 from pcmklog.report.notes.withdrawal import omit_restatements
+
+NOTHING_TO_DO = "According to these logs, nothing has to be done."
 
 
 def name_review(writer: Writer) -> Text:
@@ -66,6 +69,8 @@ def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
 def write_opening(writer: Writer) -> Iterator[Block]:
     """Yield the sentences that follow the result."""
     report = writer.report
+    if needs_no_action(writer):
+        yield from make_paragraphs(plain(NOTHING_TO_DO))
     yield from make_paragraphs(describe_events(writer))
     is_in_final_state = writer.reader == "customer" and _has_answer(writer) and not facts.get_section(report, "window")
     if not is_in_final_state:
@@ -76,12 +81,31 @@ def write_opening(writer: Writer) -> Iterator[Block]:
         yield from make_paragraphs(writer.mark(describe_good_sequences(report)))
 
 
+def needs_no_action(writer: Writer) -> bool:
+    """Return whether the logs are complete, record no failure, and show nothing that is left over."""
+    postmortem, report = writer.postmortem, writer.report
+    if postmortem["result"] != ALL_CLEAR or not _has_answer(writer):
+        return False
+    # A time range hides the rest of the logs, and the author of notes may know more than the logs show.
+    if facts.get_section(report, "window") or writer.noted or is_disputed(writer):
+        return False
+    narrative = postmortem["narrative"]
+    has_unrequested_events = bool(postmortem.get("other_events")) and not narrative["title"]
+    lacks_files = any(row["kind"] != "clock" for row in facts.get_rows(report, "lacks"))
+    has_gaps = lacks_files or bool(background.select_unusual_limits(writer))
+    return not (narrative["risks"] or has_unrequested_events or has_gaps or _has_open_work(writer))
+
+
+def _has_open_work(writer: Writer) -> bool:
+    """Return whether a change is still in effect, or a service stopped for a reason other than planned work."""
+    is_unfinished = any(entry["outcome"] == "unfinished" for entry in writer.postmortem.get("planned_work", ()))
+    return is_unfinished or not all(entry.get("is_of_work") for entry in writer.postmortem.get("other_stops", ()))
+
+
 def is_only_planned_work(writer: Writer) -> bool:
     """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
     postmortem, report = writer.postmortem, writer.report
     work = postmortem.get("planned_work", [])
-    is_open = any(entry["outcome"] == "unfinished" for entry in work)
-    is_open |= not all(entry.get("is_of_work") for entry in postmortem.get("other_stops", ()))
-    is_open |= "steps" in writer.noted
+    is_open = _has_open_work(writer) or "steps" in writer.noted
     has_more = postmortem["summary"] or is_open or facts.get_section(report, "window") or facts.is_excerpt(report)
     return postmortem["mood"] == "healthy" and bool(postmortem["planned"] or work) and not has_more

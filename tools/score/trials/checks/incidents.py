@@ -9,7 +9,7 @@ from tools.score.trials.harm import list_harmful_outages, list_node_changes
 from tools.score.trials.times import format_clock, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict
 
-ALL_CLEAR = ("No faults found", "No serious fault found")
+ALL_CLEAR = ("The cluster recorded no failure", "No serious fault found")
 
 
 def check_incidents(case: Comparison) -> Iterator[Result]:
