@@ -113,6 +113,11 @@ class Rule:
         return getattr(sys.modules.get(self.find.__module__), "detect_last", None)
 
     @property
+    def origin(self) -> str:
+        """Whether the rule is `built-in` or comes from a `user`."""
+        return "built-in" if self.find.__module__.startswith("pcmklog.rules.") else "user"
+
+    @property
     def detectors(self) -> str:
         """All the ways in which the rule finds its fault, as a Markdown list."""
         return "\n".join(describe_detectors(self.find, self.detect_status, self.table))

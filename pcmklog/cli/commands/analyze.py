@@ -228,9 +228,10 @@ def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
     """Write one format to standard output."""
     from pcmklog.report import render_bytes
 
-    write_stdout(
-        f"{render_summary(report, color).rstrip()}\n" if fmt is ReportFormat.TEXT else render_bytes(report, fmt)
-    )
+    if fmt is ReportFormat.TEXT:
+        write_stdout(f"{render_summary(report, color, is_complete=True).rstrip()}\n")
+    else:
+        write_stdout(render_bytes(report, fmt))
 
 
 def save_reports(  # noqa: PLR0913 - what is written, where and how
@@ -283,13 +284,14 @@ def _describe_page(report: Report, reading: ReadOptions) -> str:
     return f"The HTML has the logs and configuration; {advice}."
 
 
-def render_summary(report: Report, color: ColourMode) -> str:
-    """The text for the terminal, as wide as it is; 80 cells for what is none."""
+def render_summary(report: Report, color: ColourMode, *, is_complete: bool = False) -> str:
+    """Return the summary or the complete text, as wide as the terminal, or 80 cells wide if there is no terminal."""
     from pcmklog.report import use_report_zone
     from pcmklog.report.text import summary
 
+    render = summary.render if is_complete else summary.render_short
     with use_report_zone(report):
-        told = summary.render(report, colour=should_use_colour(color), width=get_terminal_width(summary.WIDTH))
+        told = render(report, colour=should_use_colour(color), width=get_terminal_width(summary.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"
         told = f"{told.rstrip()}\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"

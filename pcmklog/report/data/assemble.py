@@ -151,7 +151,16 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         **build_chart_keys(store, findings),
         **doings,
         "context": context,
-        "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
+        "rules": {
+            rule.code: {
+                "name": rule.name,
+                "what": rule.what,
+                "why": rule.why,
+                "remedy": rule.remedy,
+                "origin": rule.origin,
+            }
+            for rule in rules
+        },
         "not_checked": missed,
         "checks": summarize_checks(stores),
         "changes": list_config_changes(store),

@@ -42,7 +42,7 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
     postmortem = writer.postmortem
     is_concluded = authored.is_replaced(writer, "cause")
     if not is_concluded:
-        yield from background.write_notes(writer, headings.FINDINGS, _select_findings(writer))
+        yield from background.write_notes(writer, headings.FINDINGS, select_findings(writer))
     yield from proof.write_other_events(writer)
     yield from proof.write_case_evidence(writer)
     if not is_concluded:
@@ -75,13 +75,14 @@ def write_review(writer: Writer, *, is_complete: bool, has_requests: bool = True
         yield from background.mention_risks(writer)
 
 
-def _select_findings(writer: Writer) -> list[Note]:
+def select_findings(writer: Writer) -> list[Note]:
+    """Return the warnings and errors that the title does not already report."""
     return select_new_notes(writer, [note for note in writer.postmortem["notes"] if note["severity"] != "info"])
 
 
 def _write_observations(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     """Yield what the logs show."""
-    yield from background.write_notes(writer, headings.FINDINGS, _select_findings(writer))
+    yield from background.write_notes(writer, headings.FINDINGS, select_findings(writer))
     yield from write_account(writer)
     if is_complete or not is_listed_excerpt(writer):
         yield from background.write_line_meanings(writer)

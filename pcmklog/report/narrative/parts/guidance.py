@@ -17,6 +17,8 @@ from pcmklog.words import join_first
 
 LONG_TIMELINE = "The logs have too many events for this summary. To list them, run `pcmklog timeline`."
 IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
+EVERY_EVENT = "For every event, run `pcmklog timeline`."
+MORE_COMPARISONS = "For more comparisons, run `pcmklog evidence`."
 REST_OF_ANALYSIS = "The HTML report has the rest of this analysis."
 REST_OF_DETAILS = "The HTML and the JSON report have all of it; `pcmklog rules show CODE` explains a finding."
 MAX_FINDINGS = 6
@@ -43,6 +45,15 @@ def write_hints(writer: Writer, accounts: Sequence[Account], *, details: bool) -
     if not (first.is_established or details or "case_notes" in writer.report or "paste" in writer.postmortem):
         hints.append(FIND_CAUSE)
     return make_paragraphs(writer.read_markup(" ".join(hints)), tone="quiet")
+
+
+def refer_to_commands(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
+    """Return the last line of the summary, which says where to find what the summary omits."""
+    if not accounts:
+        return write_hint(writer, f"{EVERY_EVENT} {IF_FAILED_ANYWAY}")
+    if accounts[0].is_established or "case_notes" in writer.report:
+        return write_hint(writer, EVERY_EVENT)
+    return write_hint(writer, f"{EVERY_EVENT} {MORE_COMPARISONS}")
 
 
 def write_hint(writer: Writer, hint: str) -> list[Block]:

@@ -9,14 +9,18 @@ from pcmklog.report.blocks.model import (
     end_sentence,
     join_texts,
     make_paragraphs,
+    make_part,
     make_section,
     plain,
     spell_plainly,
 )
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.parts.answer import MAX_TIMES, write_interruptions
 from pcmklog.words import join_first
+
+OTHER_INTERRUPTIONS = "Other interruptions"
 
 
 def write_other_incidents(main: Account, small: Sequence[Account]) -> list[Block]:
@@ -30,6 +34,17 @@ def write_other_incidents(main: Account, small: Sequence[Account]) -> list[Block
     return make_section(
         headings.OTHER_INCIDENTS, [*interruptions, *make_paragraphs(*map(_describe_small, alike.values()))]
     )
+
+
+def summarize_interruptions(writer: Writer) -> list[Block]:
+    """Return the part "Other interruptions" of the summary.  Only a single interruption is given with its reason."""
+    narrative = writer.postmortem.get("narrative")
+    if not narrative:
+        return []
+    lines = narrative["interruptions"]
+    if len(lines) == 1 and "sentence" in lines[0]:
+        return make_part(OTHER_INTERRUPTIONS, write_interruptions(writer))
+    return make_part(OTHER_INTERRUPTIONS, make_paragraphs(writer.resolve(narrative["interruptions_summary"])))
 
 
 def _describe_small(accounts: Sequence[Account]) -> Text:

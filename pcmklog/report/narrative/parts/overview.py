@@ -135,6 +135,23 @@ def write_incident_table(writer: Writer, accounts: Sequence[Account]) -> list[Bl
     return [Table(heads, rows, main_column=4), *make_paragraphs(plain(rest))]
 
 
+def list_incidents_briefly(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
+    """Return the titles of the most urgent incidents in order of time, and say that the first of `accounts` follows."""
+    rows = []
+    for account in sort_by_time(accounts):
+        began = account.row.get("began")
+        when = wording.format_short_time(writer.report, began) if began else ""
+        title = end_sentence(account.title)
+        if cluster := account.incident["cluster"]:
+            title = [Piece("Cluster "), Piece(cluster, "name"), Piece(": "), *title]
+        rows.append(TableRow([plain(account.incident["id"]), plain(when), title]))
+    count = len(facts.get_rows(writer.report, "incidents"))
+    heading = f"{count:,} incidents" if count == len(rows) else f"The {len(rows)} most urgent of {count:,} incidents"
+    table = Table(("ID", "Time", "Incident"), rows, main_column=2, is_obvious=True)
+    choice = f"The details below are for {accounts[0].incident['id']}. To select another, add `--incident <id>`."
+    return [*make_section(heading, [table]), *make_paragraphs(writer.read_markup(choice))]
+
+
 def write_interruption_table(writer: Writer) -> list[Block]:
     """Return a table of only the outages that belong to no incident, for a list of incidents that has other columns."""
     rows = [TableRow(_write_interruption(writer, row)) for row in _get_interruptions(writer)]

@@ -1,0 +1,172 @@
+"""Arrange the summary that `pcmklog analyze` prints, which is meant to fit on one screen.
+
+It has the record, a proven cause or else the comparisons, and the steps.  Timelines are left to the reports, and
+`full_text.py` arranges the complete text.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import (
+    Block,
+    Document,
+    ListedLine,
+    Text,
+    end_sentence,
+    make_paragraphs,
+    make_part,
+    make_section,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import full_text, review
+from pcmklog.report.facts import Report
+from pcmklog.report.log_excerpt import excerpt
+from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import Note, make_entry
+from pcmklog.report.narrative.parts import (
+    answer,
+    background,
+    custom_rules,
+    environment,
+    guidance,
+    lacks,
+    no_incident,
+    other_incidents,
+    overview,
+    proof,
+)
+from pcmklog.report.narrative.parts.account import Account, list_accounts
+from pcmklog.report.narrative.parts.actions import write_actions, write_review_actions
+from pcmklog.report.notes import authored
+
+NOW = "Now"  # the header says when the logs end
+MAX_LISTED_INCIDENTS = 12
+MAX_QUOTED_CHARACTERS = 160  # with its citation, a line of evidence then takes at most two lines of a wide terminal
+
+
+def build_summary(report: Report) -> Document:
+    """Return the summary of a report."""
+    writer = Writer(report, "engineer", repeats_date=False)
+    has_no_timeline = excerpt.has_account(writer) or facts.is_excerpt(report) or facts.has_no_logs(report)
+    if has_no_timeline:  # the complete text is then short, and explains each line of the input
+        return full_text.build_summary(report)
+    accounts = list_accounts(writer)
+    body = _write_incidents(writer, accounts) if accounts else _write_without_incident(writer)
+    blocks = [
+        *environment.write_header(writer),
+        *environment.write_warnings(writer),
+        *body,
+        *_write_limits(writer, accounts),
+        *guidance.refer_to_commands(writer, accounts),
+    ]
+    return Document(_choose_title(writer, accounts), blocks, full_text.TONES.get(writer.postmortem["mood"], "strong"))
+
+
+def _choose_title(writer: Writer, accounts: Sequence[Account]) -> Text:
+    if len(accounts) == 1:
+        return end_sentence(accounts[0].title)
+    if noted := authored.write_title(writer):
+        return end_sentence(noted)
+    return end_sentence(accounts[0].title) if accounts else no_incident.state_result(writer)
+
+
+def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
+    """Yield the list of incidents if there are several, the account of the most urgent one, and the steps."""
+    main, listed = accounts[0], accounts[:MAX_LISTED_INCIDENTS]
+    has_several = len(accounts) > 1
+    if has_several:
+        yield from _list_incidents(writer, listed)
+    yield from answer.write_cause(main)
+    yield from answer.write_impact(main)
+    yield from _write_state(writer, answer.describe_final_state(writer, accounts))
+    yield from answer.write_noted_state(main) if has_several else ()
+    yield from answer.write_risks(writer, [main])
+    yield from answer.write_attribution(main)
+    yield from authored.write_statements(writer)
+    yield from _write_support(main)
+    # The steps of an incident that is over and unexplained would only make sense next to its account.
+    advised = [main, *(account for account in listed[1:] if account.row.get("open") or account.is_established)]
+    yield from write_actions(writer, advised, overview.label_incidents(advised) if has_several else None)
+    yield from proof.write_notes_on(main)
+    if has_several:
+        yield from authored.write_remarks(writer, writer.noted)
+        yield from proof.write_case_doubts(writer)
+    yield from custom_rules.write_custom_findings(writer, advised)
+    yield from () if main.has_noted_impact else other_incidents.summarize_interruptions(writer)
+    yield from proof.write_other_events(writer)
+    yield from background.write_work(writer, background.select_unfinished(writer.postmortem.get("planned_work", [])))
+    yield from background.write_notes(writer, headings.ALSO_NOTED, _select_notes(writer, writer.postmortem["notes"]))
+
+
+def _list_incidents(writer: Writer, listed: Sequence[Account]) -> Iterator[Block]:
+    yield from answer.write_case_answer(writer)
+    yield from authored.write_byline(writer)
+    yield from proof.write_case_evidence(writer)
+    yield from overview.list_incidents_briefly(writer, listed)
+
+
+def _write_state(writer: Writer, state: Text) -> list[Block]:
+    return make_part(NOW, authored.choose_part(writer, writer.noted, "state", make_paragraphs(state)))
+
+
+def _write_support(account: Account) -> Iterator[Block]:
+    """Yield what proves the cause or helps to find it: the comparisons, the step table and the quoted lines."""
+    waterfall = account.incident.get("waterfall")
+    if waterfall and waterfall.get("is_first_fault"):
+        from pcmklog.report.narrative.parts.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
+
+        yield from write_comparison(account.writer.report, waterfall)
+    citations = authored.write_citations(account.writer, account.list_citations(), _select_evidence(account))
+    yield from make_section(headings.EVIDENCE, citations)
+    yield from proof.write_doubts(account)
+    yield from proof.write_ruled_out(account, has_ours=False)
+
+
+def _select_evidence(account: Account) -> list[ListedLine]:
+    """Return the lines of the evidence, shortened.  A message that several nodes logged is quoted once."""
+    by_message: dict[str, ListedLine] = {}
+    for line in account.list_evidence_lines():
+        by_message.setdefault(line.text, line._replace(text=wording.shorten(line.text, MAX_QUOTED_CHARACTERS)))
+    return [*by_message.values()]
+
+
+def _write_without_incident(writer: Writer) -> Iterator[Block]:
+    yield from no_incident.write_opening(writer)
+    yield from no_incident.write_answer(writer)
+    yield from authored.write_byline(writer)
+    yield from authored.write_statements(writer)
+    yield from background.write_notes(writer, headings.FINDINGS, _select_notes(writer, review.select_findings(writer)))
+    yield from background.write_line_meanings(writer)
+    yield from background.write_work(writer, writer.postmortem.get("planned_work", []))
+    yield from proof.write_case_evidence(writer)
+    yield from write_review_actions(writer, writer.postmortem["actions"])
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from proof.write_case_doubts(writer)
+    yield from custom_rules.write_custom_findings(writer)
+    yield from background.mention_risks(writer)
+
+
+def _select_notes(writer: Writer, notes: Sequence[Note]) -> list[Note]:
+    """Return the warnings and the gaps in the logs, apart from the findings that have a part of their own."""
+    custom_codes = custom_rules.group_custom_findings(writer).keys()
+    selected = []
+    for note in notes:
+        finding = writer.findings.get(note["finding"])
+        if finding and finding["code"] in custom_codes:
+            continue
+        if note["severity"] != "info" or (finding and facts.is_log_gap(finding)):
+            selected.append(note)
+    return selected
+
+
+def _write_limits(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
+    """Yield what the logs lack, and what the times rest on."""
+    has_open_cause = bool(accounts) and not accounts[0].is_established
+    if has_open_cause or lacks.lacks_logs(writer.report):
+        yield from background.write_needed(writer)
+    if accounts:
+        yield from background.write_limits(writer, [*map(make_entry, list_log_limits(writer.report))])
+    else:
+        yield from background.write_limits(writer, background.select_unusual_limits(writer))
+    yield from environment.write_time_remarks(writer, has_zones=True)
