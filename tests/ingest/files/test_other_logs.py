@@ -19,6 +19,11 @@ OF_THE_CLUSTER = {
     "ha/node1.log": "20261102~1015{n}~corosync[40]~[TOTEM ] something that no format knows",
     "messages": "20261102~1015{n}~something that no format knows",
 }
+UNIT_STATUS = "sos_commands/systemd/systemctl_status_--all"
+FAILED_UNIT = (
+    "* backup.service - Nightly backup\n"
+    "     Active: failed (Result: exit-code) since Mon 2026-11-02 10:15:14 UTC; 1min 17s ago\n\n"
+) + "Nov 02 10:15:14 node1 systemd[1]: backup.service: Failed with result 'exit-code'.\n" * 9
 
 
 @pytest.fixture(scope="module")
@@ -31,6 +36,7 @@ def report(tmp_path_factory):
     files |= {
         "sos_logs/version.txt": "sosreport: 4.12.0\n",
         "var/log/syslog": LOG,
+        UNIT_STATUS: FAILED_UNIT,
         "var/log/README": "See the journal.\n",
     }
     return analyze([bundle(tmp_path_factory.mktemp("sosreport-node1-2026-11-02"), files)])
@@ -58,3 +64,8 @@ def test_a_cluster_log_in_an_unknown_format_is_a_finding(report, name):
 
 def test_the_readme_of_systemd_is_no_log(report):
     assert [source["format"] for source in list_files(report) if source["path"] == "var/log/README"] == [None]
+
+
+def test_the_status_of_all_units_is_no_log_and_an_unrelated_unit_is_no_fault(report):
+    assert [source["role"] for source in list_files(report) if source["path"] == UNIT_STATUS] == ["text"]
+    assert not [finding for finding in report["findings"] if "systemctl status" in finding["title"]]
