@@ -7,7 +7,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leading import order_by_impact
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.state.disruptions import Recovery
-from pcmklog.state.fact import Fact
+from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
@@ -32,10 +32,13 @@ def make_incident(name, *seconds, recovery=Fact.yes, severity="error"):
         ([make_incident("i1", recovery=Fact.no), make_incident("i2", 5), make_incident("i3", 90)], "i1 i3 i2"),
         ([make_incident("i1", severity="critical"), make_incident("i2", 5), make_incident("i3", 90)], "i3 i1 i2"),
         ([make_incident("i1", severity="critical"), make_incident("i2", 2, severity="critical")], "i2 i1"),
+        ([make_incident("i1", 9, recovery=lambda: UNKNOWN), make_incident("i2", 8, 12)], "i2 i1"),
+        ([make_incident("i1", recovery=lambda: UNKNOWN), make_incident("i2", 8)], "i1 i2"),
+        ([make_incident("i1", 90), make_incident("i2", None, recovery=lambda: UNKNOWN)], "i2 i1"),
     ],
-    ids=["all services count", "equal", "open", "critical without an outage", "both critical"],
+    ids=["all services count", "equal", "open", "no outage", "critical", "short", "unknown impact", "may be down"],
 )
-def test_among_incidents_that_are_over_the_greatest_impact_leads(incidents, order):
+def test_an_incident_that_continues_leads_and_otherwise_the_greatest_impact(incidents, order):
     assert [incident.id for incident in order_by_impact(incidents, [])] == order.split()
 
 
