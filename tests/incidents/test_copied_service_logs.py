@@ -147,10 +147,9 @@ def test_the_refusal_of_a_longer_log_names_the_limit(tmp_path):
         "after routine",
     ],
 )
-def test_the_error_is_at_least_a_suspect_for_a_failed_start(tmp_path, lines, number, end):
+def test_the_error_stays_a_finding_next_to_a_failed_start(tmp_path, lines, number, end):
     report = analyze_lines(tmp_path, lines, end)
-    assert number in list_blamed_lines(report)
-    assert list_reported_lines(report) == []
+    assert list_reported_lines(report) == [number]
     assert list_quoted_lines(report) == sorted(list_quoted_lines(report))
 
 
@@ -168,9 +167,9 @@ def test_the_error_stays_a_finding_after_more_cluster_lines_than_an_excerpt_has(
 
 
 @pytest.mark.slow
-def test_the_error_stays_a_suspect_after_more_cluster_lines_than_an_excerpt_has(tmp_path):
+def test_the_error_stays_a_finding_next_to_a_failed_start_in_a_long_input(tmp_path):
     report = analyze_lines(tmp_path, [*write_cluster_routine(80), ERROR, write_failed_start("sales")])
-    assert 81 in list_blamed_lines(report)
+    assert list_reported_lines(report) == [81]
 
 
 def analyze_two_files(directory, cluster_line):
@@ -181,8 +180,8 @@ def analyze_two_files(directory, cluster_line):
 
 
 @pytest.mark.slow
-def test_the_error_in_a_file_of_its_own_is_at_least_a_suspect(tmp_path):
-    assert 2 in list_blamed_lines(analyze_two_files(tmp_path, write_failed_start("sales")))
+def test_the_error_in_a_file_of_its_own_stays_a_finding_next_to_a_failed_start(tmp_path):
+    assert list_reported_lines(analyze_two_files(tmp_path, write_failed_start("sales"))) == [2]
 
 
 @pytest.mark.slow

@@ -152,16 +152,16 @@ def test_corosync_3_gets_no_command_of_cman(tmp_path):
     assert load_commands()["show-quorum"].choose(environment).alternatives == ()
 
 
-@pytest.mark.parametrize(("ip", "is_route"), [("192.0.2.50", True), ("198.51.100.50", False)])
-def test_the_addresses_of_the_node_choose_between_a_route_and_a_parameter(tmp_path, ip, is_route):
+@pytest.mark.parametrize(("ip", "has_subnet"), [("192.0.2.50", True), ("198.51.100.50", False)])
+def test_the_addresses_of_the_node_can_rule_out_a_wrong_parameter(tmp_path, ip, has_subnet):
     steps = advise(
         tmp_path,
         "IPaddr2(shop)[700]: ERROR: Unable to find nic or netmask.",
         resources=primitive("shop", "ocf:heartbeat:IPaddr2", {"ip": ip}),
         files={"n2/sos_commands/networking/ip_-d_address": ADDRESSES},
     )
-    assert ("`ip route add 192.0.2.0/24 dev eth0 scope link src 192.0.2.2`" in steps) == is_route
-    assert ("cidr_netmask" in steps) != is_route
+    assert "ip route add" not in steps
+    assert ("cidr_netmask" in steps) != has_subnet
 
 
 def test_the_working_node_is_filled_in(tmp_path):

@@ -2,9 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.incidents.steps.remedies import merge_remedies
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
@@ -47,16 +45,6 @@ def test_a_caution_is_repeated_if_another_step_comes_in_between():
 def test_a_caution_stays_in_a_plan_that_still_refers_to_it():
     whole = plan("Edit the file.", f"{CAUTION}\nSet the option.", f"{CAUTION}\nRemove the constraint.")
     assert whole.drop_told({whole.actions[1].step}) == whole
-
-
-@pytest.mark.parametrize(("path", "count"), [("/srv/docs", 1), ("/srv/other", 2)])
-def test_a_suspected_unit_is_part_of_the_step_that_frees_the_same_mount(path, count):
-    freeing = Remedy("docs", "List the processes:\n@list-mount-users mount_point=<path>", {"path": "/srv/docs"})
-    suspect = make_remedy("free-mount", "backup.service", {"path": path, "holder": "backup.service"})
-    merged = merge_remedies([freeing, suspect])
-    assert len(merged) == count
-    assert suspect.step in merged[-1].step
-    assert merged[-1].values["holder"] == "backup.service"
 
 
 @pytest.mark.parametrize("is_undone", [False, True])

@@ -4,11 +4,11 @@ The state was collected after the failure. It refutes a problem only if nothing 
 """
 
 from collections.abc import Callable
+from ipaddress import ip_address, ip_interface
 from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.suspects.owners.routes import find_subnet_address
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.known.matching import Match
@@ -30,8 +30,21 @@ def is_refuted_by_state(case: Case, finding: Finding, match: Match) -> bool:
 
 
 def _has_subnet(case: Case, finding: Finding, node: str) -> bool:
-    resource = _find_unrepaired_resource(case, finding)
-    return resource is not None and find_subnet_address(case.store, node, resource) is not None
+    """Return whether a node has an active interface that matches the parameters of an address resource."""
+    if (resource := _find_unrepaired_resource(case, finding)) is None:
+        return False
+    ip, nic, netmask = map(resource.parameters.text, ("ip", "nic", "cidr_netmask"))
+    try:
+        wanted = ip_address(ip)
+    except ValueError:
+        return False
+    interfaces, addresses = read_interfaces(case.store, node)
+    active = {interface.name for interface in interfaces if interface.is_up}
+    for own in addresses:
+        is_as_configured = own.interface in active and nic in ("", own.interface) and netmask in ("", str(own.prefix))
+        if is_as_configured and own.address != ip and wanted in ip_interface(f"{own.address}/{own.prefix}").network:
+            return True
+    return False
 
 
 def _has_interface(case: Case, finding: Finding, node: str) -> bool:

@@ -67,7 +67,6 @@ class Reason(NamedTuple):
     fixes: Mapping[str, str]
     brought_about_by: re.Pattern[str] | None
     unless: re.Pattern[str] | None = None
-    is_shared: bool = False  # a limit that clients on other hosts can use up
     is_aftermath: bool = False  # a failure of the service leaves this behind
     stops_commands: bool = False  # a fork or exec failed
     item: str = ""  # of limits.conf
@@ -212,7 +211,6 @@ def _load_reasons() -> list[Reason]:
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
             compile_lazily(entry["brought_about_by"]) if "brought_about_by" in entry else None,
             compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
-            entry.get("is_shared", False),
             entry.get("is_aftermath", False),
             entry.get("stops_commands", False),
             entry.get("item", ""),

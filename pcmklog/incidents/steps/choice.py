@@ -26,7 +26,6 @@ from pcmklog.incidents.steps.action import (
 )
 from pcmklog.incidents.steps.remedies import (
     apply_remedy,
-    merge_remedies,
 )
 from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import (
@@ -67,8 +66,7 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
 def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
     """Return the remedies of the chains, and the steps of the rules for what these leave open."""
     diagnosis = report.diagnosis or Diagnosis()
-    remedies = merge_remedies(diagnosis.remedies)
-    chosen = [own for remedy in remedies if remedy.step for own in apply_remedy(store, report, remedy)]
+    chosen = [own for remedy in diagnosis.remedies if remedy.step for own in apply_remedy(store, report, remedy)]
     if has_several_harms(report):  # a repair comes before a question
         chosen.sort(key=lambda action: not action.step.commands and not action.restores)
     settled = {remedy.about for remedy in diagnosis.remedies} & {FENCE_DEVICE}

@@ -48,27 +48,8 @@ CLEANUP, CLEANUP_OF_NODE = "@goal failure-cleared", "@goal failure-cleared form=
 FENCED = "Before the next stop or move,"
 COROSYNC_FILES = "/etc/corosync/"
 MOVE_S = 600.0  # from a move to the operation that fails
-LIST_MOUNT_USERS, FREE_MOUNT = "list-mount-users", "free-mount"
-LOOKS_AT_MOUNT = frozenset((LIST_MOUNT_USERS, "list-loop-devices", "list-mount-tree"))
+LOOKS_AT_MOUNT = frozenset(("list-mount-users", "list-loop-devices", "list-mount-tree"))
 """The commands that show something only on the node on which a file system is mounted."""
-
-
-def merge_remedies(remedies: Sequence[Remedy]) -> list[Remedy]:
-    """Return the remedies, in which a unit that may keep a mount busy is part of the step that frees this mount."""
-    suspects = [remedy for remedy in remedies if FREE_MOUNT in remedy.entries]
-    merged = [remedy for remedy in remedies if remedy not in suspects]
-    for suspect in suspects:
-        host = next((remedy for remedy in merged if _frees_mount(remedy, suspect.values["path"])), None)
-        if host is None:
-            merged.append(suspect)
-        else:
-            values = {**host.values, "holder": suspect.values["holder"]}
-            merged[merged.index(host)] = replace(host, step=f"{host.step}\n{suspect.step}", values=values)
-    return merged
-
-
-def _frees_mount(remedy: Remedy, path: str) -> bool:
-    return LIST_MOUNT_USERS in remedy.commands and remedy.values.get("path") == path and "holder" not in remedy.values
 
 
 def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterator[Action]:

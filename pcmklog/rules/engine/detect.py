@@ -29,6 +29,7 @@ from pcmklog.rules.engine.planned_work import demote_planned_work
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import date_other_days
 from pcmklog.rules.known.lines import explain_harmless_lines
+from pcmklog.state.host.logs.copied_services import map_copied_service_lines
 from pcmklog.store import Store
 from pcmklog.words import record_times
 
@@ -55,7 +56,8 @@ def _apply_rules(store: Store, checks: Sequence[Rule], step: Callable[[], None])
     run.detect_in_status()
     size = classify_input(store, has_fault=run.has_fault())
     run.detect_in_lines(size, only_quotes=False)
-    if size is not InputSize.WHOLE_LOG:
+    # No other detector reports an error that was copied from a service's log into a longer input.
+    if size is not InputSize.WHOLE_LOG or map_copied_service_lines(store):
         run.detect_last()
     run.detect_in_lines(size, only_quotes=True)
     findings = run.limit()

@@ -1,7 +1,5 @@
 """Choose the error among the lines from a service's log that were copied together with lines of the cluster."""
 
-from math import inf
-
 from pcmklog.model import Line
 from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.rules.known.errors import choose_error
@@ -10,13 +8,10 @@ from pcmklog.state.host.logs.copied_services import map_copied_service_lines
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store
 
-BEFORE_FAILURE_S, AFTER_FAILURE_S = 300.0, 5.0
-"""An error this long before or after a failed operation is a suspect for that failure, and no finding of its own."""
 
-
-def choose_copied_error(store: Store, since: float = -inf, until: float = inf) -> LogLine | None:
-    """Return the most specific error of those lines in a time range, unless it is harmless or only a symptom."""
-    copied = {proof: line for proof, line in map_copied_service_lines(store).items() if since <= line.ts <= until}
+def choose_copied_error(store: Store) -> LogLine | None:
+    """Return the most specific error of those lines, unless it is harmless or only a symptom."""
+    copied = map_copied_service_lines(store)
     if not copied:
         return None
     harmless = {record.proof for match in match_short_input(store) if match.is_harmless for record in match.records}

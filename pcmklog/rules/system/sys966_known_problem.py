@@ -28,7 +28,7 @@ from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.known.copied_errors import AFTER_FAILURE_S, BEFORE_FAILURE_S, choose_copied_error
+from pcmklog.rules.known.copied_errors import choose_copied_error
 from pcmklog.rules.known.errors import choose_error, find_exception, find_level
 from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
@@ -43,8 +43,6 @@ HEADER = compile_lazily(r"\d\d:\d\d:\d\d|\[\d+\]:")
 TRACE_HEADER = compile_lazily(r"^\[\d+\]\{.*?\(\d+\) : ")  # of SAP HANA, up to the file and line of its source
 TAG = compile_lazily(r"(?<!\S)(?P<program>[\w.-]+)(?:\((?P<resource>[^()\s]+)\))?\[\d+\]:\s+(?:[A-Z]+: )?")
 CLAUSE_END = compile_lazily(r":,? |\[ |\] |ocf-exit-reason:")
-COVERING_COPIED_ERROR = ("RSC801", "RSC802", "RSC803", "SYS966")
-"""The diagnosis of a failed operation reports a service's error of the same time."""
 
 
 @rule("SYS966", "known-problem", "error")
@@ -74,7 +72,8 @@ def _quote_copied_error(store: Store, evidence: Container[Proof]) -> Iterator[Ca
     if error is None or error.proof in evidence:
         return
     record = next(record for record in read_short_input(store) if record.proof == error.proof)
-    merge = MergeRule(COVERING_COPIED_ERROR, before_s=BEFORE_FAILURE_S, after_s=AFTER_FAILURE_S, any_node=True)
+    # Only a known problem of that time replaces the error. A failed operation may have nothing to do with it.
+    merge = MergeRule(before_s=300.0, after_s=5.0, any_node=True)
     yield Candidate(_report_error(record), Origin.LINE, merge)
 
 

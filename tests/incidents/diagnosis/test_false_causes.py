@@ -4,10 +4,8 @@ import pytest
 
 from pcmklog.incidents.assessment import Chains
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import HostRecorded, NoPlace
+from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.moves import statements
-from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect
-from pcmklog.incidents.diagnosis.suspects import leads
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Finding
 from pcmklog.state.placement.reasons import Reason
@@ -44,12 +42,6 @@ def test_maintenance_keeps_a_service_down_but_ends_no_daemon(daemon, role):
 def test_the_configuration_of_another_server(agent, path, parameters, is_rival):
     subject = Subject(Finding("n1", ""), 0, 0, 0, names=frozenset(parameters), agent_name=agent)
     assert statements.is_about_rival(f"Syntax error on line 8 of {path}: bad", subject) == is_rival
-
-
-def test_the_signs_of_one_firewall_are_one_suspect():
-    signs = enumerate([("ufw.service", 5.0), ("/etc/hosts", None), ("firewall", None), ("nftables.service", 9.0)])
-    named = [(name, Suspect(POSSIBLE, [HostRecorded(text=name, **cite("inferred", n, at))])) for n, (name, at) in signs]
-    assert [suspect.claims[0].evidence for suspect in leads.join_firewall_signs(named)] == [(0, 2), (1,), (3,)]
 
 
 @pytest.mark.slow

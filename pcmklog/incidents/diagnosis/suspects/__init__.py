@@ -1,21 +1,22 @@
-"""The sources of suspects.  `sources.py` says which is asked about what.
+"""The sources of suspects. `sources.py` says which source is asked about which question.
 
-What the judge tests:
-changes.py        each change of the history: files, units, packages, processes, the network, values of the CIB
-reboots.py        what a boot undid, or loaded for the first time
-differences.py    from a peer, or from the last good run
-consumers.py      what else held a port or a mount
-leads.py          lines, units and traps, and the causes of users; asked last, where the cause is still open
+No source may offer a cause only because it shares a word or a minute with the failure.
 
-What a model proves:
-agent_lines.py    what the line of an agent or its service means
-installation.py   what the node lacks
-declarations.py   a parameter or a timeout that departs from what the agent declares
-owners/           the state of the thing that an error names
-ordering/         what came up too late, or went down too early
-jobs.py           what ran at each failure of a series
-killers.py        the program that killed a daemon
-progress.py, agents.py  the operation itself: slow or stuck, or with a result that it must not give
-monitors.py, policies.py, start_states.py  why a service was not recovered
-second_copies.py, wrong_node.py, together.py, network/  why one fault took more with it
+The judge tests the suspects of these sources:
+changes.py        Changes to files, units, packages, processes, the network and the CIB.
+reboots.py        What a boot undid, or loaded for the first time.
+differences.py    A changed Corosync address, or a differing line that the error message confirms.
+leads.py          Causes that a pattern in the catalogue recognises, including those of users.
+
+These sources deduce a cause themselves:
+agent_lines.py    What a message of an agent or its service means.
+installation.py   Software that the node lacks.
+declarations.py   A parameter or a timeout that departs from what the agent declares.
+holders.py        What kept a port or a mount in use.
+owners/           The state of the thing that an error identifies.
+ordering/         What came up too late, or went down too early.
+killers.py        The program that logged that it killed a daemon.
+progress.py, agents.py  An operation that was slow or stuck, or that returned a wrong result.
+monitors.py, policies.py, start_states.py  Why a service was not recovered.
+second_copies.py, wrong_node.py, network/  Why one fault led to more damage.
 """

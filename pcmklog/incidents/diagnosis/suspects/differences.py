@@ -1,10 +1,7 @@
-"""What differs from the last good time, and from the peer?  Compare addresses, lines, files and packages."""
+"""Find a changed Corosync address, or a line that differs from a peer's file and that the error message confirms."""
 
-import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
-from math import inf
-from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FileDiffers, conclude
@@ -15,14 +12,10 @@ from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
 from pcmklog.incidents.diagnosis.reach import MIN_WORD_CHARS, WORD, Strength
 from pcmklog.incidents.diagnosis.rulings import Suspect
-from pcmklog.incidents.failures.line_ties import names_any, unwrap
-from pcmklog.incidents.failures.ranking import list_own_lines
+from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
 from pcmklog.incidents.failures.subjects import Subject, find_stems
-from pcmklog.parsers.software.facts import list_other_names
-from pcmklog.state.host.actions.packages import Version, read_versions
 from pcmklog.state.host.collected.inventory import HostsEntry, find_inventory
-from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.network.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
 from pcmklog.state.host.peers.own_values import Identity, generalize_line, identify_node
 from pcmklog.state.host.peers.peer_files import FileDifference, FileLine, compare_peer_files
@@ -32,12 +25,6 @@ from pcmklog.store import Store
 from pcmklog.words import listing
 
 HOSTS = "/etc/hosts"
-COMPARED = ("address", "port", "path", "device", "host")
-NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
-TEMPORARY = re.compile(r"\btmp/|\d{4}")  # paths that differ in every run
-AGENT_PACKAGES = {"ocf:heartbeat:": "resource-agents", "stonith:fence_": "fence-agents"}
-OF_VERSIONS = ("syntax", "missing module")  # the classes of errors that another version may lead to
-FIRST_CLIENT_PORT = 32768  # Linux gives those from here on to the clients' ends
 
 
 # ---------------------------------------------------------------------- the startup of Corosync
@@ -130,64 +117,36 @@ def _is_known_to_peers(store: Store, node: str, entry: HostsEntry) -> bool:
 # ---------------------------------------------------------------------- an operation or a daemon
 
 
-class ChangedLine(NamedTuple):
-    """A line of a failed run that a good run has with another value."""
-
-    line: LogLine
-    old: str
-    new: str
-
-
-def list_changed_lines(good: Sequence[LogLine], failed: Sequence[LogLine]) -> Iterator[ChangedLine]:
-    """Yield the lines that differ from their like in a good run by one address, port, path, device or host."""
-    known: dict[tuple[str, str], list[tuple[str, ...]]] = {}
-    for line in good:
-        template, values = _split_values(line.message)
-        known.setdefault((line.program, template), []).append(values)
-    for line in failed:
-        template, values = _split_values(line.message)
-        earlier = known.get((line.program, template), [])
-        if len(set(earlier)) == 1 and values not in earlier:  # else they vary in a good run too
-            pairs = [(old, new) for old, new in zip(earlier[-1], values, strict=False) if old != new]
-            if len(pairs) == 1 and not _is_temporary(pairs[0][1]):
-                yield ChangedLine(line, *pairs[0])
-
-
-def _is_temporary(value: str) -> bool:
-    return int(value) >= FIRST_CLIENT_PORT if value.isdecimal() else value[0] == "/" and bool(TEMPORARY.search(value))
-
-
-def _split_values(message: str) -> tuple[str, tuple[str, ...]]:
-    values = tuple(one.value for one in list_named_things(message) if one.kind in COMPARED)
-    for value in sorted(values, key=len, reverse=True):
-        message = message.replace(value, "*")
-    return NUMBER.sub("0", message), values
-
-
 def select_file(
     differences: Sequence[FileDifference], subject: Subject, errors: Sequence[str], identity: Collection[str] = ()
-) -> tuple[FileDifference, FileLine, bool] | None:
-    """Return a file of the failed service that differs from its peers', a line of it, and whether that is proven.
+) -> tuple[FileDifference, FileLine] | None:
+    """Return a line in which a file of the failed service differs from a peer's file, if an error confirms it.
 
-    It is if an error names a value that only this node's file has or lacks, or the file and such a word.  A line with a
-    name or an address of the node, its `identity`, has to differ.  /etc/hosts is a file of every service.
+    The error must quote a value that only this node's file has or lacks. A line with a name or an address of the node,
+    its `identity`, has to differ, so it does not count. Every service uses /etc/hosts.
     """
+    for file in differences:
+        is_in_error = any(file.path in error for error in errors)
+        is_own = is_in_error or file.path in subject.names or not subject.programs.isdisjoint(find_stems(file.path))
+        quoted = _list_quoted_lines(file, errors, identity) if is_own else ()
+        for line in (*quoted, *_select_hosts_lines(file, errors, identity)):
+            return file, line
+    return None
+
+
+def _list_quoted_lines(file: FileDifference, errors: Sequence[str], identity: Collection[str]) -> Iterator[FileLine]:
+    """Yield the differing lines of a file that contain a value from an error message."""
     values = {thing.value for error in errors for thing in list_named_things(error)}
-    found = []
-    for one in differences:
-        is_named = any(one.path in error for error in errors)
-        is_own = is_named or one.path in subject.names or not subject.programs.isdisjoint(find_stems(one.path))
-        usual = {word for line in one.only_on_peers for word in _list_words(line.text)}
-        for line in (line for line in one.only_here if not names_any(line.text, identity)):
-            words = _list_words(line.text) - usual
-            is_quoted = bool(words & values) or any(one.path in error and names_any(error, words) for error in errors)
-            found += [(one, line, is_quoted)] if is_own else []
-        present = {word for line in one.only_here for word in _list_words(line.text)}
-        missed = (line for line in one.only_on_peers if is_own and (_list_words(line.text) - present) & values)
-        found += [(one, line, True) for line in missed if not find_counterpart(line, one.only_here)]
-        found += [(one, line, False) for line in one.only_on_peers[:1] if is_own and not one.only_here]
-        found += [(one, line, True) for line in _select_hosts_lines(one, errors, identity)]
-    return max(found, key=lambda entry: entry[2], default=None)
+    usual = {word for line in file.only_on_peers for word in _list_words(line.text)}
+    for line in file.only_here:
+        words = _list_words(line.text) - usual
+        is_quoted = bool(words & values) or any(file.path in error and names_any(error, words) for error in errors)
+        if is_quoted and not names_any(line.text, identity):
+            yield line
+    present = {word for line in file.only_here for word in _list_words(line.text)}
+    for line in file.only_on_peers:
+        if (_list_words(line.text) - present) & values and not find_counterpart(line, file.only_here):
+            yield line
 
 
 def _select_hosts_lines(file: FileDifference, errors: Sequence[str], identity: Collection[str]) -> Iterator[FileLine]:
@@ -220,27 +179,7 @@ def _list_words(text: str) -> set[str]:
     return {word for word in WORD.findall(text) if len(word) >= MIN_WORD_CHARS}
 
 
-def list_differences(failure: Failure) -> Iterator[Suspect]:
-    """Yield what is not as in the last good run, or as on a peer that works."""
-    for compare in (_compare_run, _compare_files, _compare_packages):
-        yield from compare(failure)
-
-
-def _compare_run(failure: Failure) -> Iterator[Suspect]:
-    """Yield the value in which a failed start or monitor differs from the last good start on its node."""
-    store, subject = failure.store, failure.subject
-    if failure.has_spoken or failure.operation not in ("start", "monitor"):
-        return
-    own = [run for run in subject.good_runs if run[0] == failure.node and run[1] < subject.began][:1]
-    good = [unwrap(line) for run in own for line in read_lines(store, *run)]
-    if good and (changed := next(list_changed_lines(good, list_own_lines(store, subject)), None)):
-        line, old, new = changed
-        support = cite("inferred", line.proof, line.ts, line.node)
-        ruling = judge_condition(Condition(Strength.TOUCHES, [failure.node], line.ts), failure.outline)
-        yield Suspect(ruling, [conclude("ValueDiffers", support, program=line.program, old=old, new=new)])
-
-
-def _compare_files(failure: Failure) -> Iterator[Suspect]:
+def list_differing_files(failure: Failure) -> Iterator[Suspect]:
     """Yield how a file of what failed differs from that of a peer on which it works."""
     store, subject, finding, peer = failure.store, failure.subject, failure.finding, failure.good_peer
     if peer is None or not (files := compare_peer_files(store, finding.node)):
@@ -252,9 +191,9 @@ def _compare_files(failure: Failure) -> Iterator[Suspect]:
         drop_own_differences(file, partial(identify_node, store)) for file in files if peer in file.peers_modified
     ]
     found = select_file(compared, subject, errors, {node, *here.addresses})
-    if found is None or (failure.has_spoken and not found[2]):
+    if found is None:
         return
-    file, line, is_named = found
+    file, line = found
     is_missing = line.node != node
     other = None if is_missing else find_counterpart(line, file.only_on_peers)
     quote, place = _quote_line(store, file.path, line)
@@ -273,14 +212,12 @@ def _compare_files(failure: Failure) -> Iterator[Suspect]:
     if other or is_missing:
         values["line"] = word_peer_line(store, file.path, other or line, node)
     entry = "take-peer-line" if other else "add-peer-line" if is_missing else "review-line"
-    # A file that the error names may have become wrong without an edit; a later time is that of the collector's copy.
-    since = file.modified if not is_named and (file.modified or inf) < failure.at else None
-    condition = Condition(Strength.FITS if is_named else Strength.TOUCHES, [node], since, is_named=is_named)
     remedy = make_remedy(entry, finding, values)
     if entry == "review-line" and failure.reason == "syntax":  # a value that is only wrong here may be needed
         from pcmklog.incidents.diagnosis.undo.edits import advise_commenting  # noqa: PLC0415 - seldom needed
 
         remedy = advise_commenting(store, remedy, file.path, line.text, [node])
+    condition = Condition(Strength.FITS, [node], is_named=True)
     yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[remedy])
 
 
@@ -303,40 +240,3 @@ def _quote_line(store: Store, path: str, line: FileLine | None) -> tuple[str, st
     if line is None:
         return "", ""
     return ("", locate_line(store, path, line)) if "`" in line.text else (line.text, "")
-
-
-def select_package(
-    here: Mapping[str, Version], there: Mapping[str, Version], programs: Collection[str], agent: str = ""
-) -> str | None:
-    """Return a package of these programs, or else that of the agent, of which two nodes have different versions."""
-    differing = sorted((name for name in here if name in there and _differ(here[name], there[name])), key=len)
-    own = (name for name in differing if (stems := find_stems(name)) and stems <= set(programs))
-    agents = (name for prefix, name in AGENT_PACKAGES.items() if agent.startswith(prefix) and name in differing)
-    return next(own, None) or next(agents, None)
-
-
-def _differ(one: Version, other: Version) -> bool:
-    """Return whether two versions differ in more than that one lacks the release."""
-    shorter, longer = sorted((one.text, other.text), key=len)
-    return not f"{longer}-".startswith(f"{shorter}-")
-
-
-def _compare_packages(failure: Failure) -> Iterator[Suspect]:
-    """Yield that a peer on which the operation has succeeded has another version."""
-    store, subject = failure.store, failure.subject
-    worked = next((run for run in subject.good_runs if run[0] != failure.node), None)
-    if worked is None or failure.reason not in (None, *OF_VERSIONS):
-        return
-    peer = worked[0]
-    here, there = read_versions(store, failure.node, subject.until), read_versions(store, peer, worked[1])
-    agent = failure.resource.agent if here and there and failure.resource else ""
-    others = {stem for name in list_other_names({subject.agent_name.lower()}) for stem in find_stems(name)}
-    if name := select_package(here, there, subject.programs | others, agent):
-        old, new = there[name].text, here[name].text
-        support = cite("inferred", here[name].proof, None, failure.node)
-        claim = conclude(
-            "PackageDiffers", support, package=name, version=new, peer=peer, peer_version=old, resource=failure.name
-        )
-        remedy = make_remedy("check-package", failure.finding, {"package": name, "old": old, "new": new, "peer": peer})
-        condition = Condition(Strength.TOUCHES if failure.has_spoken else Strength.MAY_BREAK, [failure.node])
-        yield Suspect(judge_condition(condition, failure.outline), [claim], [remedy])

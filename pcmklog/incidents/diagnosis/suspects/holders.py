@@ -1,18 +1,27 @@
-"""What kept a file system or a port in use?  A paste may list its users, and the CIB may forbid ending them."""
+"""Find what kept a file system or a port in use.
 
+The input may list the users, the CIB may forbid ending them, or systemd may have started a known server for the port.
+"""
+
+import re
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
+from pcmklog.incidents.diagnosis.reach import Strength
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
+from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.system import parse_processes
 from pcmklog.parsers.inventory.users import User, parse_users
-from pcmklog.parsers.software.facts import list_software
+from pcmklog.parsers.software.facts import list_port_units, list_software
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.state.history.change import is_within
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.words import list_first
 
 MAX_NAMED = 3
@@ -28,6 +37,41 @@ def list_holders(failure: Failure) -> Iterator[Suspect]:
         yield _suspect_users(failure, users, "mount-in-use" if is_busy else "port-in-use")
     elif is_busy and failure.resource and failure.resource.parameters.text("force_unmount") == "false":
         yield _suspect_setting(failure)
+
+
+def list_port_servers(failure: Failure) -> Iterator[Suspect]:
+    """Yield the only running unit outside the cluster whose software is known to listen on the port of an error."""
+    if failure.reason != "address in use":
+        return
+    servers = [
+        (unit, port)
+        for unit in _list_new_services(failure)
+        for port in failure.error.list_values("port")
+        if re.split("[@.]", unit.unit)[0] in list_port_units(port)
+    ]
+    if len(servers) == 1:
+        unit, port = servers[0]
+        values = {"unit": unit.unit, "node": unit.node, "port": port}
+        support = cite("inferred", unit.proof, unit.ts, unit.node)
+        claim = Concluded(kind="port-taken-by-unit", values=(*values.items(),), **support)
+        ruling = judge_condition(Condition(Strength.FITS, [unit.node], unit.ts, is_named=True), failure.outline)
+        yield Suspect(ruling, [claim], fix=[make_remedy(claim.kind, failure.finding, values)], gives_way=True)
+
+
+def _list_new_services(failure: Failure) -> list[UnitChange]:
+    """Return the starts of the unmanaged services that still ran at a failure.
+
+    A service that already ran at the last successful start of the resource cannot have taken the port.
+    """
+    boots = (row.ts for row in failure.store.table("boot") if row.node == failure.node and row.ts <= failure.at)
+    since = max([*failure.list_starts(failure.node), *boots], default=-inf)
+    running: dict[str, UnitChange] = {}
+    for change in read_unit_changes(failure.store, failure.node, since, failure.at):
+        if change.action == "started" and change.unit.endswith(".service"):
+            running[change.name] = change
+        elif change.action in ("stopped", "finished", "failed", "deactivated"):
+            running.pop(change.name, None)
+    return [start for start in running.values() if is_foreign(failure.store, start, failure.subject)]
 
 
 def _find_users(failure: Failure, names: list[str], *, is_busy: bool) -> list[User]:

@@ -1,7 +1,7 @@
-"""Which of the four lists bears on an incident whose cause is still open?  Any change, difference, line or trap may.
+"""Find the causes that an entry of the catalogue recognises by a pattern or by a configuration check.
 
-One that an entry of the catalogue recognises fits by the harm that it leads to, and has that entry's words and steps.
-Any other is told in general words, and is never more than a suspect.
+Users can add such entries. An entry applies only if the failure is of the kind that its cause leads to. A change or
+a log line that no entry recognises is never a suspect.
 """
 
 import re
@@ -10,48 +10,39 @@ from dataclasses import replace
 from functools import cached_property
 from math import inf
 
-from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import Found, HostRecorded, Observed, ProgramLogged
+from pcmklog.incidents.claims.observed import HostRecorded, Observed, ProgramLogged
 from pcmklog.incidents.comparisons import lead as kinds
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.wording import describe_subject
-from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_update
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Strength
-from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Ruling, Suspect
-from pcmklog.incidents.failures.footprints import list_absolute_paths
+from pcmklog.incidents.diagnosis.rulings import Ruling, Suspect
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.incidents.grades import is_dated_by_edit, is_meaning_of_line
-from pcmklog.model import GRAVE, Line
+from pcmklog.model import Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.rules.engine.cause_entry import CauseEntry
-from pcmklog.rules.engine.causes import is_seldom_root, load_graph
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
-from pcmklog.state.sequences.units import identify_unit
 
 MAX_SUSPECTS = 3
 FOLLOWED_S = 10.0  # from a lead to the first symptom
 TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
-LEAST_SCORE = 4.0  # of a lead in general words
-UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* '?((?:[\w@.-]|:\b|\\x)++)(?!\\)")
-FIREWALL = compile_lazily(r"\b(?:firewalld?|nftables|ip6?tables|netfilter|ufw)\b")
-UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ", "Dependency failed ")  # "changed" has those that count
 DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
-TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
 
 
 class OpenCase:
@@ -82,7 +73,7 @@ class OpenCase:
         worked = [Success(row.ended, row.node) for row in rows if row.ended and row.node == self.finding.node]
         return Harm(kind="start", name="The cluster", nodes=(), at=at, alive=began, successes=worked)
 
-    def judge_lead(self, lead: Lead, strength: Strength, *, has_control: bool = True) -> Ruling:
+    def judge_lead(self, lead: Lead, *, has_control: bool) -> Ruling:
         """Return the judge's ruling on a lead; one that does not set a node apart `has_control` by no peer."""
         subject, nodes = lead.subject, [lead.node, *lead.other_nodes]
         if isinstance(subject, DIFFERENCES):
@@ -92,15 +83,15 @@ class OpenCase:
         elif lead.at is None or lead.node is None or isinstance(subject, Change) or not has_control:
             nodes = []
         is_named = any(relation.kind == "error" for relation in lead.relations)
-        return judge_condition(Condition(strength, nodes, lead.at, is_named=is_named), self.harm)
+        return judge_condition(Condition(Strength.FITS, nodes, lead.at, is_named=is_named), self.harm)
 
-    def may_have_led(self, lead: Lead, *, may_be_quoted: bool = False) -> bool:
-        """Return whether a lead is rare, of the node of the failure, and not told yet; it `may_be_quoted`, though."""
+    def may_have_led(self, lead: Lead) -> bool:
+        """Return whether a lead is rare, concerns the failed node, and is not yet part of a conclusion."""
         if not self._later_lines.isdisjoint((lead.proof, *lead.lines)):
             return False
         is_of_cib = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
         is_there = is_of_cib or lead.node is None or not self.nodes.isdisjoint((lead.node, *lead.other_nodes))
-        claims = (one for one in self._claims if not (may_be_quoted and _only_quotes(one)))
+        claims = (one for one in self._claims if not _only_quotes(one))
         return is_there and not lead.is_routine and not self._is_told(lead, claims, is_of_cib=is_of_cib)
 
     @staticmethod
@@ -116,38 +107,12 @@ class OpenCase:
 
 
 def list_lead_suspects(case: OpenCase) -> list[Suspect]:
-    """Return the traps and leads that the catalogue recognises, and then the best others."""
+    """Return the configuration risks and the leads that an entry of the catalogue recognises."""
     entries = {name: entry for name, entry in list_patterned().items() if case.fits(entry)}
     leads = (*case.leads.changed, *case.leads.new, *case.leads.differs) if case.leads else ()
-    unexplained = [lead for lead in leads if case.may_have_led(lead, may_be_quoted=True)]
-    open_leads = [*filter(case.may_have_led, unexplained)]
-    known = [
-        *_list_later_findings(case.case),
-        *_list_traps(case, entries),
-        *filter(None, (_recognise(case, unexplained, *pair) for pair in entries.items())),
-    ]
-    told = {proof for suspect in known for claim in suspect.claims for proof in claim.evidence}
-    others = ((lead, _suspect_lead(case, lead)) for lead in open_leads if lead.proof not in told)
-    ranked = sorted(((lead, suspect) for lead, suspect in others if suspect), key=lambda pair: _rank(case, pair[0]))
-    bursts = {
-        (lead.node, lead.sort, round(lead.at or place)): suspect
-        for place, (lead, suspect) in reversed([*enumerate(ranked)])
-    }
-    named = [(_get_text(lead), suspect) for lead, suspect in ranked if suspect in bursts.values()]
-    return [*known, *join_firewall_signs(named)][:MAX_SUSPECTS]
-
-
-def join_firewall_signs(named: Sequence[tuple[str, Suspect]]) -> Iterator[Suspect]:
-    """Yield the suspects; the unit, the file and the rules of a firewall show one change, so they become one."""
-    claims = (suspect.claims[0] for name, suspect in named if FIREWALL.search(name))
-    signs = [claim for claim in claims if isinstance(claim, HostRecorded)]
-    signs[1:] = [sign for sign in signs[1:] if sign.at is None][: MAX_SUSPECTS - 1]  # a second act is a rival
-    for _, suspect in named:
-        if suspect.claims[0] not in signs:
-            yield suspect
-        elif suspect.claims[0] is signs[0]:
-            text, proofs = "; ".join(sign.text for sign in signs), [line for sign in signs for line in sign.evidence]
-            yield replace(suspect, claims=[replace(signs[0], text=text, evidence=tuple(proofs))])
+    unexplained = [lead for lead in leads if case.may_have_led(lead)]
+    recognised = filter(None, (_recognise(case, unexplained, name, entry) for name, entry in entries.items()))
+    return [*_list_traps(case, entries), *recognised][:MAX_SUSPECTS]
 
 
 def _list_paths_and_packages(claim: AnyClaim) -> list[str]:
@@ -167,11 +132,6 @@ def has_own_error(leads: Iterable[Lead], node: str | None) -> bool:
     own = (lead for lead in rare if any(relation.kind == "failed" for relation in lead.relations))
     errors = (new.line for lead in own if isinstance(new := lead.subject, kinds.NewLine) and new.is_trouble)
     return any(line.program != "systemd" and not is_of_cluster(line) for line in errors)
-
-
-def _rank(case: OpenCase, lead: Lead) -> tuple[bool, float]:
-    """Sort what came just before the failure first, and then by the score."""
-    return (lead.at or -inf) < (case.harm.alive or inf), -lead.score
 
 
 def _get_text(lead: Lead) -> str:
@@ -200,23 +160,6 @@ def _cite_lead(lead: Lead) -> AnyClaim:
     return HostRecorded(text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
 
 
-def _list_later_findings(case: Case) -> Iterator[Suspect]:
-    """Yield what status output shows only after a first fault, if that is a usual cause of it."""
-    root = case.by_id[case.incident.root]
-    usual = (
-        {edge.cause for edge in load_graph().edges.get(root.code, ())}
-        if is_seldom_root(root) and not root.caused_by
-        else ()
-    )
-    shown = (finding for finding in case.findings if all(isinstance(proof, Line) for proof in finding.evidence))
-    for finding in [finding for finding in shown if finding.code in usual and finding.severity in GRAVE][:1]:
-        support = cite("same time", next(iter(finding.evidence), None), finding.at, finding.node)
-        yield Suspect(POSSIBLE, [Found(finding=finding, **support)])
-
-
-# ---------------------------------------------------------------------- with an entry
-
-
 def _list_traps(case: OpenCase, entries: Mapping[str, CauseEntry]) -> Iterator[Suspect]:
     """Yield the traps of that time; one that names resources or nodes is needed only if it names what failed."""
     wanted = {entry.check: name for name, entry in entries.items() if entry.check}
@@ -241,7 +184,7 @@ def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: CauseEnt
         for line, found in ((line, compile_pattern(entry.pattern).search(text)) for line, text in texts):
             if found is None:
                 continue
-            ruling = case.judge_lead(lead, Strength.FITS, has_control=not entry.of_failed)
+            ruling = case.judge_lead(lead, has_control=not entry.of_failed)
             if ruling.role is None:
                 break
             if line and isinstance(lead.subject, DIFFERENCES):
@@ -268,63 +211,3 @@ def _suspect_entry(
     claim, fix = Concluded(kind=name, values=tuple(values.items()), **support), make_remedy(name, case.finding, values)
     test = replace(fix, about=name, step=get_entry(name).test, prevention="", failure=None, is_proven=False)
     return Suspect(ruling, [claim], fix=[fix], test=[test], proofs=sources)
-
-
-# ---------------------------------------------------------------------- in general words
-
-
-def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
-    """Return a line, a unit or a difference that no entry knows, if what failed needs it and the judge leaves it."""
-    subject, relations = lead.subject, {relation.kind for relation in lead.relations}
-    is_command = isinstance(subject, Activity) and subject.kind in ("command", "package")
-    is_in_history = is_command or isinstance(subject, HostChange | Change | kinds.FileWritten)
-    is_near = lead.at is None or (getattr(subject, "ended", None) or lead.at) >= (case.harm.alive or inf) - FOLLOWED_S
-    is_needed = (
-        relations & {"error", "failed"}
-        or ("topic" in relations and is_near)
-        or ("needed" in relations and case.failure and case.failure.name)
-    )
-    if is_in_history or not is_needed or _is_symptom(lead) or _is_bystander(case, lead) or lead.score < LEAST_SCORE:
-        return None
-    has_reason = bool(case.failure and case.failure.reason) and "error" not in relations
-    ruling = case.judge_lead(lead, Strength.MAY_BREAK, has_control=not has_reason)
-    return Suspect(ruling, [_cite_lead(lead)], [_choose_test(case, lead)]) if ruling.role else None
-
-
-def _is_bystander(case: OpenCase, lead: Lead) -> bool:
-    """Return whether a line recurs, also on a node that was not hit, since a time at which all was still well."""
-    is_older = lead.first is not None and lead.first < (case.harm.alive or -inf) - FOLLOWED_S
-    is_widespread = not case.nodes.issuperset(lead.other_nodes)
-    return isinstance(lead.subject, kinds.NewLine) and lead.times > 1 and is_older and is_widespread
-
-
-def _is_symptom(lead: Lead) -> bool:
-    """Return whether a lead is a reaction of the cluster, or what the failed service itself went through."""
-    is_own = any(relation.kind in ("failed", "needed") for relation in lead.relations)
-    match subject := lead.subject:
-        case kinds.NewLine():
-            unit = subject.line.message.partition(":")[0] if subject.line.program == "systemd" else ""
-            is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line) or identify_unit(unit)
-            is_trace = subject.line.level in ("debug", "trace")
-            return is_own or is_trace or bool(is_step) or not (subject.is_trouble or lead.times == 1)
-        case kinds.UnitsChanged():  # one with lines is tied only by the commands that these quote
-            is_own |= any(map(identify_unit, subject.names))
-            is_unit_step = subject.action in ("started", "stopping")
-            return subject.action != "left stopped" and ((is_own and not lead.lines) or is_unit_step)
-        case _:
-            return isinstance(subject, kinds.LastLine | kinds.StoppedLine)
-
-
-def _choose_test(case: OpenCase, lead: Lead) -> Remedy:
-    """Return the command or file that would decide."""
-    subject, text = lead.subject, _get_text(lead)
-    topics = (
-        TESTS[relation.name] for relation in lead.relations if relation.kind == "topic" and relation.name in TESTS
-    )
-    paths = [
-        path for path in list_absolute_paths([text]) if "bin/" not in path and not isinstance(subject, kinds.NewLine)
-    ]
-    units = subject.names if isinstance(subject, kinds.UnitsChanged) else UNIT_COMMAND.findall(text)
-    entry = "test-path" if paths else "test-unit" if units else next(topics, "")
-    values = {"path": "".join(paths[-1:]), "unit": "".join(units[:1]), "node": lead.node or case.finding.node or ""}
-    return make_remedy(entry or "test-change", f"lead {lead.proof}", values | {"finding": case.finding.id})

@@ -19,14 +19,11 @@ from pcmklog.incidents.diagnosis.suspects import (
     agent_lines,
     agents,
     changes,
-    consumers,
-    copied_errors,
     deciding_settings,
     declarations,
     differences,
     holders,
     installation,
-    jobs,
     killers,
     monitors,
     owners,
@@ -35,12 +32,10 @@ from pcmklog.incidents.diagnosis.suspects import (
     reboots,
     second_copies,
     start_states,
-    together,
     wrong_node,
 )
 from pcmklog.incidents.diagnosis.suspects.network import dead_links, tokens
 from pcmklog.incidents.diagnosis.suspects.ordering import (
-    absent_units,
     boots,
     constraints,
     dependencies,
@@ -56,15 +51,12 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     agent_lines.list_stated_causes,
     installation.list_missing_software,
     reboots.list_undone_by_boot,
-    differences.list_differences,
+    differences.list_differing_files,
     declarations.list_departures,
     progress.list_slow_operations,
-    jobs.list_jobs,
-    consumers.list_consumers,
-    absent_units.list_absent_units,
+    holders.list_port_servers,
     faults.list_missing_units,
     late_nodes.list_slow_units,
-    together.list_shared_wait,
     holders.list_holders,
     owners.list_owners,
     killers.list_killers,
@@ -76,7 +68,6 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     second_copies.list_starters,
     boots.list_boot_copies,
     boots.list_late_remote_nodes,
-    copied_errors.list_copied_error,
     agent_lines.advise_on_symptom,
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one; a mere check replaces none."""
@@ -91,7 +82,6 @@ OF_REDUNDANCY = (
     dead_links.list_dead_link,
     tokens.list_lowered_token,
     wrong_node.list_wrong_victims,
-    together.list_shared_fate,
     second_copies.list_disabled_fencing,
 )
 

@@ -46,11 +46,6 @@ def list_job_effects(store: Store, run: JobRun) -> Iterator[JobEffect]:
             yield from (JobEffect(one._replace(activity=activity), run.name, place) for one in effects)
 
 
-def is_job_readable(store: Store, run: JobRun) -> bool:
-    """Return whether a job's own line or a file of the bundle tells what it does."""
-    return any(file for file, _ in list_job_lines(store, run)) or any(list_job_effects(store, run))
-
-
 def list_job_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
     """Yield the command lines of a job, each with its script or unit file; the logged command has none."""
     commands = [("", f"run-parts /etc/{run.name}" if run.kind == "anacron" else run.name)]

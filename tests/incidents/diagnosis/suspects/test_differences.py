@@ -5,18 +5,14 @@ import re
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.differences import (
-    list_changed_lines,
     select_changed_address,
     select_file,
-    select_package,
 )
-from pcmklog.state.host.actions.packages import Version
 from pcmklog.state.host.network.bound_addresses import BoundAddress
 from pcmklog.state.host.peers.peer_files import FileDifference, FileLine
 from tests.incidents.diagnosis.scenes import (
     PROOF,
     form_ring,
-    make_line,
     make_subject,
     operate,
     start_corosync,
@@ -115,50 +111,19 @@ def test_an_address_that_the_peers_know_is_not_to_be_set_back(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("good", "failed", "changed"),
-    [
-        (
-            ["reading /etc/shop/a.conf, try 1"],
-            "reading /etc/shop/b.conf, try 2",
-            [("/etc/shop/a.conf", "/etc/shop/b.conf")],
-        ),
-        (["using port 7000"], "using port 7001", [("7000", "7001")]),
-        (["client on port 51234"], "client on port 40111", []),
-        (["client 192.0.2.5", "client 192.0.2.6"], "client 192.0.2.7", []),
-        (["using /tmp/a"], "using /tmp/b", []),
-        (["reading /etc/shop/a.conf"], "writing /etc/shop/b.conf", []),
-    ],
-)
-def test_a_changed_value_is_one_that_does_not_vary_anyway(good, failed, changed):
-    found = list_changed_lines([make_line(0, text) for text in good], [make_line(9, failed)])
-    assert [(one.old, one.new) for one in found] == changed
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("good", [100, 2500])
-def test_the_report_compares_only_with_an_earlier_start(tmp_path, good):
-    lines = (
-        *operate(good, "start", "ok", "widgetd[70]: using port 7000"),
-        *operate(2000, "start", "error", "widgetd[700]: using port 7001"),
-    )
-    clues = tell(tmp_path, *lines).said("clue")
-    assert any(re.match("widgetd on n2 logged 7001.* 7000", clue) for clue in clues) == (good == 100)
-
-
-@pytest.mark.parametrize(
     ("path", "text", "error", "is_proven"),
     [
         ("/etc/widgetd.conf", "cache /var/fast", "cannot open /var/fast", True),
         ("/etc/other.conf", "turbo on", "/etc/other.conf: unknown option turbo", True),
         ("/etc/widgetd.conf", "listen 8081", "listen failed", False),
-        ("/etc/widgetd.conf", "bind 192.0.2.2", "192.0.2.2: Address already in use", None),
-        ("/etc/mailer.conf", "cache /var/fast", "cannot open /var/fast", None),
+        ("/etc/widgetd.conf", "bind 192.0.2.2", "192.0.2.2: Address already in use", False),
+        ("/etc/mailer.conf", "cache /var/fast", "cannot open /var/fast", False),
     ],
 )
 def test_a_file_is_proven_by_a_value_that_only_this_node_has(path, text, error, is_proven):
     difference = FileDifference(path, (FileLine("n2", text, PROOF),), (), None, {})
     found = select_file([difference], make_subject(), [error], identity={"n2", "192.0.2.2"})
-    assert (found and found[2]) == is_proven
+    assert (found is not None) is is_proven
 
 
 @pytest.mark.parametrize(
@@ -198,10 +163,11 @@ def test_the_report_quotes_the_line_that_differs(tmp_path):
 )
 def test_a_secret_that_only_its_place_in_a_line_shows_is_not_quoted(tmp_path, text, shown):
     files = {"n1/etc/widgetd.conf": "workers 2\n", "n2/etc/widgetd.conf": f"workers 2\n{text}\n"}
-    told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    (clue,) = told.said("clue")
-    assert "/etc/widgetd.conf on n2" in clue
-    assert re.findall('"(.*?)"', clue) == [shown]
+    value = text.split()[-1]
+    failed = operate(2000, "start", "error", f"widgetd[700]: /etc/widgetd.conf: cannot use {value}")
+    told = tell(tmp_path, *GOOD_ON_PEER, *failed, files=files)
+    (difference,) = (cause for cause in told.said("cause") if "/etc/widgetd.conf on n2" in cause)
+    assert re.findall('"(.*?)"', difference) == [shown]
 
 
 @pytest.mark.slow
@@ -226,37 +192,7 @@ def test_lines_that_differ_only_in_own_values_are_not_named(tmp_path):
     assert "widgetd.conf" not in str(tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).statements)
 
 
-def test_a_missing_line_without_an_error_is_a_clue(tmp_path):
+def test_a_missing_line_without_an_error_is_not_suspected(tmp_path):
     files = {"n1/etc/widgetd.conf": "workers 2\ncache /var/slow\n", "n2/etc/widgetd.conf": "workers 2\n"}
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    ((role, text),) = told.statements
-    assert role == "clue"
-    assert re.search(r'/etc/widgetd\.conf on n2 lacks .*"cache /var/slow".* n1 contains', text)
-
-
-@pytest.mark.parametrize(
-    ("name", "version", "agent", "differs"),
-    [
-        ("widgetd", "2.1-1", "", True),
-        ("widgetd", "2.0", "", False),
-        ("widgetd-exporter", "2.1-1", "", False),
-        ("resource-agents", "2.1-1", "ocf:heartbeat:Dummy", True),
-        ("resource-agents", "2.1-1", "systemd:widgetd", False),
-    ],
-)
-def test_a_package_counts_if_it_is_of_the_service_or_its_agent(name, version, agent, differs):
-    here, there = {name: Version(version, PROOF)}, {name: Version("2.0-1", PROOF)}
-    assert (select_package(here, there, {"widgetd"}, agent) == name) == differs
-    assert select_package(here, {}, {"widgetd"}, agent) is None
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("upgraded", "differs"), [("10:20:00", True), ("10:45:00", False)])
-def test_the_report_compares_the_versions_of_that_time(tmp_path, upgraded, differs):
-    installed = "2026-10-01 08:00:00 install widgetd:amd64 <none> 2.0-1\n"
-    upgrade = f"2026-11-02 {upgraded} upgrade widgetd:amd64 2.0-1 2.1-1\n"
-    files = {"n1/var/log/dpkg.log": installed, "n2/var/log/dpkg.log": installed + upgrade}
-    told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    first = told.said("cause", "candidate")[:1]
-    assert [bool(re.search(r"widgetd .*2\.1-1 on n2.* 2\.0-1 on n1", text)) for text in first] == [True] * differs
-    assert ("between 2.0-1 and 2.1-1, and use the same version on n2 and n1" in told.steps) == differs
+    assert not told.statements

@@ -47,9 +47,10 @@ def test_the_script_of_a_job_is_read_and_what_is_back_is_not_restored(tmp_path):
     assert "Restore" not in told.steps
 
 
-def test_a_job_of_unknown_content_is_a_candidate(tmp_path):
+def test_a_job_of_unknown_content_is_not_suspected(tmp_path):
     told = tell(tmp_path, *fail_after("/usr/local/bin/tidy", MISSED))
-    assert ["/usr/local/bin/tidy" in one for one in told.said("candidate")] == [True]
+    assert not told.said("candidate")
+    assert "tidy" not in told.steps
 
 
 def test_a_job_that_takes_the_pid_file_needs_no_error(tmp_path):

@@ -10,7 +10,6 @@ from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.holds import list_holds
 from pcmklog.state.placement.remedies import lift_step
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
-from tests.support.diagnosis import said
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -78,11 +77,6 @@ def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
     *_, repair, cleanup = report["postmortem"]["incidents"][0]["now"]
     assert 'on-fail="restart"' in repair
     assert "resource cleanup shop-db" in cleanup
-
-
-@pytest.mark.slow
-def test_nodes_that_went_down_at_once_are_told_together():
-    assert "hd-n1 and hd-n2 went down at the same time" in said(analyze_case("nodes/both_reset"), "clue")[0]
 
 
 @pytest.mark.slow

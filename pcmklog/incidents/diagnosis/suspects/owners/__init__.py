@@ -13,13 +13,12 @@ from itertools import chain, islice
 
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import Suspect
-from pcmklog.incidents.diagnosis.suspects.owners import accounts, devices, inventory, parameters, providers, routes
+from pcmklog.incidents.diagnosis.suspects.owners import accounts, devices, inventory, parameters, providers
 
 FINDERS = (
     providers.find_provider,
     providers.find_stale_file,
     inventory.find_missing_interface,
-    routes.find_missing_route,
     inventory.find_port_holder,
     accounts.find_other_account,
     parameters.find_refused_login,
