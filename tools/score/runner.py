@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pcmklog.analyze import Report
-from pcmklog.report import render
+from pcmklog.report import render, use_report_zone
+from pcmklog.report.text import summary
 from tools.score.cases import Json, ScoreError
 
 TIMEOUT_S = 900
@@ -58,18 +59,18 @@ def run_for_output(bundles: Sequence[Path]) -> Output:
 def run_for_all_formats(
     bundles: Sequence[Path], options: Sequence[str], folder: Path, run: Run | None = None
 ) -> Output:
-    """Return the report, screen, ticket and page of one run, which is made unless the folder has it."""
+    """Return the report, complete text, ticket and page of one run, which is made unless the folder has it."""
     screen = folder / "screen.txt"
     if not screen.exists():
         # The texts are compared with the JSON, whose times are always in UTC.
-        formats = ("--format", "json", "--format", "md", "--format", "html", "--display-tz", "utc")
+        formats = ("-f", "json", "-f", "md", "-f", "html", "-f", "text", "--display-tz", "utc")
         try:
             done = _run_command(bundles, *options, *formats, "--output", str(folder), run=run)
         except (OSError, subprocess.TimeoutExpired) as error:
             raise ScoreError(f"no report for {folder.name}: {error}") from error
         if done.returncode not in ANALYSED or not any(folder.glob("*.json")):
             raise ScoreError(f"no report for {folder.name}: exit {done.returncode}: {done.stderr.strip()[-200:]}")
-        screen.write_text(done.stdout, "utf-8")
+        next(folder.glob("*.txt")).rename(screen)  # the summary has the details of only one incident
     report, postmortem, page = (
         "".join(path.read_text("utf-8") for path in folder.glob(pattern)) for pattern in ("*.json", "*.md", "*.html")
     )
@@ -90,7 +91,9 @@ def run_for_timeline(bundles: Sequence[Path], run: Run | None = None) -> list[Js
 
 def render_output(report: Report) -> Output:
     """Return the same as `run_for_output`, for a report that was made in this process."""
-    return Output(report, render(report, "text"), render(report, "postmortem"))
+    with use_report_zone(report):
+        screen = summary.render_short(report, SCREEN_COLUMNS)
+    return Output(report, screen, render(report, "postmortem"))
 
 
 def _run_command(
