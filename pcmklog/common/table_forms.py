@@ -207,13 +207,14 @@ FORMS: dict[str, Form] = {
         "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
     ),
     "report/log_excerpt/paste.toml": Keys(
-        "plain_kinds tied_lines deaths fence_agent_errors usual_warnings symptoms reactions steps shutdown_begins "
-        "shutdown_ends effects reminders plain_failures responses results operation_ends context_output",
+        "plain_kinds tied_lines deaths fence_agent_errors usual_warnings symptoms steps shutdown_begins "
+        "shutdown_ends results operation_ends context_output",
         sign=Keys("kind pattern min_lines"),
         shows=WORDS,
+        states=WORDS,
+        effects=WORDS,
         open=Keys("begins ends text"),
     ),
-    "report/log_excerpt/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
     "report/privacy/identity/free_text.toml": Keys(
         "suffixes weak_suffixes second_levels packages public technical",
         certain=Keys("host user"),

@@ -22,7 +22,6 @@ from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
-from pcmklog.report.log_excerpt import paste_implications
 from pcmklog.rules.advice import guard, hazard_steps, runbook
 from pcmklog.rules.engine import causes, patterns, suppress
 from pcmklog.state.divergence import readings
@@ -45,7 +44,6 @@ LOADERS = {
     "incidents/comparisons/changes/subsystems.toml": subsystems.load_subsystems.__wrapped__,
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],
-    "report/log_excerpt/paste_implications.toml": paste_implications.load_implications.__wrapped__,
     "incidents/sequences/faults.toml": faults.load_fault_models.__wrapped__,
     "rules/advice/hazards.toml": hazard_steps.load_words.__wrapped__,
     "rules/advice/risks.toml": guard.load_risks.__wrapped__,

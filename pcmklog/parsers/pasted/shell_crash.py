@@ -22,6 +22,15 @@ COMMAND = re.compile(
 CRASH = re.compile(
     rb"(?:Segmentation fault|Aborted|Bus error|Illegal instruction|Floating point exception)(?: +\(core dumped\))?"
 )
+# The crm shell reports the exit status of a tool that it ran, which is 128 plus the number of the signal.
+WRAPPED_CRASH = re.compile(rb"ERROR: (?P<program>crm_[a-z]+|cibadmin) exited with code (?P<status>13[24569])\b")
+SIGNALS = {
+    b"132": b"Illegal instruction",
+    b"134": b"Aborted",
+    b"135": b"Bus error",
+    b"136": b"Floating point exception",
+    b"139": b"Segmentation fault",
+}
 
 
 def detect(head: bytes) -> bool:
@@ -36,11 +45,17 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
         lines = block.split(b"\n")
         for index, text in enumerate(map(bytes.strip, lines)):
             if command and CRASH.fullmatch(text):
-                message = b" %s ended in the shell with: %s" % (command["program"], text)
-                lines[index] = format_undated_record(b"localhost", command["program"], b"", message)
+                lines[index] = _format_crash(command["program"], text)
                 command = None
+            elif wrapped := WRAPPED_CRASH.match(text):
+                lines[index] = _format_crash(wrapped["program"], SIGNALS[wrapped["status"]])
             elif prompt := PROMPT.match(text):
                 command = COMMAND.fullmatch(prompt["command"])
             elif HEADER.match(text):  # which says more
                 command = None
         yield b"\n".join(lines)
+
+
+def _format_crash(program: bytes, reason: bytes) -> bytes:
+    message = b" %s ended in the shell with: %s" % (program, reason)
+    return format_undated_record(b"localhost", program, b"", message)

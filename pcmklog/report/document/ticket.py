@@ -11,7 +11,7 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import FIRST_FAILURE, PasteLine
+from pcmklog.report.narrative.keys.types import PasteLine
 from pcmklog.report.narrative.parts import details, guidance, nodes
 from pcmklog.report.narrative.parts.findings import LINE_LENGTH, FindingList
 
@@ -28,11 +28,11 @@ def list_analyses(report: Report) -> Iterator[Document]:
 
 
 def _shorten_excerpt(report: Report) -> Report:
-    """Return a report in which only the first failure and the most severe line of an excerpt have their full length."""
+    """Return a report in which only the key line of an excerpt has its full length."""
 
     def shorten_row(row: PasteLine) -> PasteLine:
         line = {**row["evidence"], "text": wording.shorten(row["evidence"]["text"] or "", LINE_LENGTH)}
-        return row if row["is_gravest"] or row["mark"] == FIRST_FAILURE else {**row, "evidence": line}
+        return row if row["is_gravest"] else {**row, "evidence": line}
 
     postmortem = report["postmortem"]
     paste = postmortem["paste"].copy()

@@ -1,5 +1,5 @@
-"""Account for every line of a short log excerpt.
+"""Show every line of a short log excerpt with its meaning.
 
-`paste.py` is the place to start.  It reads the lines with `reading.py`, judges them with `ties.py`, `marks.py` and
-`outcome.py`, and `excerpt.py` prints the result.
+`paste.py` is the place to start.  It reads the lines with `reading.py`, explains each with `meanings.py`, and judges
+them with `ties.py`, `key_line.py` and `outcome.py`.  `excerpt.py` prints the result.
 """

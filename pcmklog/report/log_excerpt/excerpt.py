@@ -18,7 +18,7 @@ from pcmklog.report.blocks.model import (
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import LineAccount, Note, PasteLine, find_line_account
+from pcmklog.report.narrative.keys.types import LineAccount, Note, find_line_account
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
 from pcmklog.report.quotations import describe_command_zone
@@ -79,7 +79,6 @@ def write_account(writer: Writer) -> Iterator[Block]:
     """Yield the explained lines, and what they cannot show."""
     if (paste := writer.postmortem.get("paste")) is None:
         return
-    yield from make_section(paste_wording.IMPLIES_HEADING, list_texts(map(writer.read_markup, paste["implies"])))
     yield from _write_lines(writer, paste)
     yield from make_section("Next step", make_paragraphs(writer.read_markup(paste["step"])))
     if not _is_concluded(writer):
@@ -119,7 +118,7 @@ def select_new_notes(writer: Writer, notes: Sequence[Note]) -> list[Note]:
     paste = writer.postmortem.get("paste")
     if paste is None:
         return [*notes]
-    failures = {facts.format_location(row["evidence"]) for row in paste["quoted"] if _is_prominent(row)}
+    failures = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["is_gravest"]}
     if paste["outcome"]["kind"] in ("none", "harmless"):
         failures = set()
 
@@ -143,10 +142,6 @@ def _write_item(writer: Writer, text: str) -> Text:
     return end_sentence(writer.read_markup(facts.capitalize_sentence(text)))
 
 
-def _is_prominent(row: PasteLine) -> bool:
-    return row["is_gravest"] or row["mark"] == "first-failure"
-
-
 def _write_lines(writer: Writer, account: LineAccount) -> list[Block]:
     return make_section(paste_wording.format_title(account), make_list(_explain_lines(writer, account)))
 
@@ -166,4 +161,4 @@ def _explain_lines(writer: Writer, account: LineAccount) -> Iterator[list[Block]
         explained.add(row["meaning"])
         labels = plain(paste_wording.format_repeats(row)), plain(paste_wording.format_marks(row))
         quoted = join_texts([Piece(paste_wording.format_line(row), "quote")], *labels)
-        yield [*make_paragraphs(quoted, tone="strong" if _is_prominent(row) else ""), *make_paragraphs(meaning)]
+        yield [*make_paragraphs(quoted, tone="strong" if row["is_gravest"] else ""), *make_paragraphs(meaning)]

@@ -13,19 +13,33 @@ SERIAL = compile_lazily(
 )
 """What differs between the repetitions of a line; other numbers may be nodes, results or settings."""
 CATALOG_LINE = compile_lazily(r"\s*(?:--|░░)(?! Boot | Reboot )(?P<subject> Subject: )?")
+STATUS_XML = compile_lazily(r'\s*<(?:crm_mon\b|pacemaker-result\b[^>]*request="[^"]*crm_mon)')
 DETAIL_LEVELS = ("info", "debug", "trace")
 MAX_RUN = 12  # lines that are recognised as repeating together
 
 
-def select_shown(lines: Sequence[ExcerptLine], cited: Collection[Proof] | None = None) -> list[ExcerptLine]:
-    """Return the lines that are quoted.  If the `cited` lines are given, the routine details are only counted."""
-    omitted = {*_find_omitted(lines)}
-    if cited is not None:
-        omitted.update(line for line in lines if _is_routine_detail(line) and line.record.proof not in cited)
-        last = next((line for line in reversed(lines) if line.record.ts is not None), None)
-        if last is not None:
-            omitted.discard(last)  # it shows how long the log continues
+def select_shown(lines: Sequence[ExcerptLine], cited: Collection[Proof], *, has_details: bool) -> list[ExcerptLine]:
+    """Return the lines that are quoted.  Those that a finding has `cited` are never omitted as mere details."""
+    details = {*_find_status_elements(lines)}
+    if not has_details:
+        details.update(filter(_is_routine_detail, lines))
+    omitted = {*_find_omitted(lines), *(line for line in details if line.record.proof not in cited)}
+    last = next((line for line in reversed(lines) if line.record.ts is not None), None)
+    if last is not None and not has_details:
+        omitted.discard(last)  # it shows how long the log continues
     return [line for line in lines if line not in omitted] or [*lines]
+
+
+def _find_status_elements(lines: Sequence[ExcerptLine]) -> Iterator[ExcerptLine]:
+    """Yield the elements in the XML output of `crm_mon`.  The meaning of its root element sums them up."""
+    is_in_status = False
+    for line in lines:
+        if STATUS_XML.match(line.record.text):
+            is_in_status = True
+        elif not line.record.text.lstrip().startswith("<"):
+            is_in_status = False
+        elif is_in_status:
+            yield line
 
 
 def _is_routine_detail(line: ExcerptLine) -> bool:

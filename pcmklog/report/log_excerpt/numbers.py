@@ -14,4 +14,9 @@ def describe_numbers(texts: Iterable[str]) -> str:
     'OCF status 9 means: failed as promoted (master).'
     """
     numbers = [*dict.fromkeys(one for text in texts for one in decode_bare_numbers(text))][:MAX_NUMBERS]
-    return " ".join(f"{one.family} {one.number} means: {one.meaning}." for one in numbers)
+    return " ".join(f"{_name_family(one.family)} {one.number} means: {one.meaning}." for one in numbers)
+
+
+def _name_family(family: str) -> str:
+    """Return the noun before a number.  A shell reports a fatal signal as an exit status above 128."""
+    return "Exit status" if family.startswith("signal (") else family

@@ -1,40 +1,27 @@
-"""Build the account of an excerpt: each line with its meaning and its mark, the outcome, and what is missing."""
+"""Build the account of an excerpt: each line with its meaning, the outcome, and what is missing."""
 
 import re
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from pcmklog.common import packaged
-from pcmklog.ingest.catalog.meanings import describe_line
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.report.agent_lines import describe_cause
 from pcmklog.report.data.collecting import request_all_logs
 from pcmklog.report.data.lines.applications import LineFilter
-from pcmklog.report.log_excerpt.folding import fold_repeats, select_shown
-from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, describe_answer
-from pcmklog.report.log_excerpt.marks import choose_gravest, mark_lines
-from pcmklog.report.log_excerpt.numbers import describe_numbers
+from pcmklog.report.log_excerpt.folding import STATUS_XML, fold_repeats, select_shown
+from pcmklog.report.log_excerpt.key_line import choose_gravest
+from pcmklog.report.log_excerpt.lines import ExcerptAnalysis
+from pcmklog.report.log_excerpt.meanings import describe_meaning, describe_status_xml
 from pcmklog.report.log_excerpt.outcome import Outcome, judge_excerpt
-from pcmklog.report.log_excerpt.paste_facts import (
-    list_status_statements,
-    name_operation,
-    summarize_events,
-    summarize_status,
-)
-from pcmklog.report.log_excerpt.paste_implications import describe_effect, list_implications
-from pcmklog.report.log_excerpt.reading import (
-    ExcerptLine,
-    compile_patterns,
-    read_excerpt_lines,
-    sort_by_time,
-)
+from pcmklog.report.log_excerpt.paste_facts import name_operation, summarize_events, summarize_status
+from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns, read_excerpt_lines, sort_by_time
 from pcmklog.report.log_excerpt.ties import set_apart
-from pcmklog.report.narrative.keys.types import CollectionRequest, LineAccount, LineMark, Paste, PasteLine, PasteOutcome
-from pcmklog.rules.engine.patterns import ERROR_LEVELS
+from pcmklog.report.narrative.keys.types import CollectionRequest, LineAccount, Paste, PasteLine, PasteOutcome
 from pcmklog.rules.known.lines import resolve_proof
-from pcmklog.state.placement.history import map_oversized_cibs
+from pcmklog.rules.known.matching import Proof
 from pcmklog.state.questions.answers import TRAIL_S
-from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.state.status.status_facts import Stated, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso
 
@@ -45,17 +32,16 @@ SAME_PERIOD_S = 31 * 86400.0  # from the key line, within which logs are request
 
 
 def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | None:
-    """Return the lines of a short input with their meanings and marks, but draw no conclusion from them."""
+    """Return the lines of a short input with their meanings, but draw no conclusion from them."""
     pasted = read_excerpt_lines(store, analysis.answers)
-    cited = {resolve_proof(store, proof) for finding in analysis.findings for proof in finding.evidence}
-    shown = select_shown(pasted, None if is_excerpt(store) else cited)
+    shown = select_shown(pasted, _list_cited(store, analysis), has_details=is_excerpt(store))
     if not shown:
         return None
     lines = sort_by_time(shown)
     set_apart(store, lines, analysis.reports)
     gravest = choose_gravest(store, lines, analysis.reports) if analysis.reports else None
     return {
-        "quoted": [*_build_rows(store, shown, mark_lines(store, lines, analysis.reports, ()), gravest, pasted)],
+        "quoted": [*_build_rows(store, shown, gravest, pasted)],
         "left_out": len(pasted) - len(shown),
         "collect": _request_logs(store, pasted, gravest),
     }
@@ -64,29 +50,29 @@ def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | 
 def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:
     """Return the account of an excerpt; None if it has nothing but configuration."""
     pasted = read_excerpt_lines(store, analysis.answers)
-    shown = select_shown(pasted)
+    shown = select_shown(pasted, _list_cited(store, analysis), has_details=True)
     if not shown:
         return None
     lines = sort_by_time(shown)
     set_apart(store, lines, analysis.reports)
     outcome = judge_excerpt(store, lines, analysis.findings, analysis.open_lines)
-    marks = mark_lines(store, lines, analysis.reports, outcome.failures)
     gravest = choose_gravest(store, lines, analysis.reports)
     if outcome.failures and gravest and gravest.is_symptom:
         gravest = outcome.line
     related = [line for line in lines if not line.is_apart]
     status = [*summarize_status(store)]
     service = next((line.service for line in pasted if line.service), "")
-    implies, requests = _list_implied(store, related, service)
     is_service_alone = bool(service) and not status and not any(line.event for line in lines)
     return {
-        "quoted": [*_build_rows(store, shown, marks, gravest, pasted)],
+        "quoted": [*_build_rows(store, shown, gravest, pasted)],
         "left_out": len(pasted) - len(shown),
         "outcome": _serialize_outcome(store, outcome, may_quote),
         "shows": summarize_events([line.event for line in related if line.event]),
         "status": status,
-        "implies": implies,
-        "ask_for": requests,
+        "implies": [],
+        "ask_for": [f"which node these lines of {service} are from, and what was last changed there"]
+        if service
+        else [],
         "collect": _request_logs(store, pasted, gravest),
         "cannot_show": [*_list_open_questions(lines, has_status=bool(status))],
         "step": _write_step(gravest) if is_service_alone or not analysis.reports else "",
@@ -95,14 +81,8 @@ def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter
     }
 
 
-def _list_implied(store: Store, lines: Sequence[ExcerptLine], service: str) -> tuple[list[str], list[str]]:
-    """Return what follows from the lines, and what to ask for."""
-    statements = [*(line.statement for line in lines), *list_status_statements(store)]
-    implied = list_implications(statements, has_unread_cib=bool(map_oversized_cibs(store)))
-    requests = [entry.request for entry in implied if entry.request]
-    if service:
-        requests.append(f"which node these lines of {service} are from, and what was last changed there")
-    return [entry.text for entry in implied if entry.text], requests
+def _list_cited(store: Store, analysis: ExcerptAnalysis) -> set[Proof]:
+    return {resolve_proof(store, proof) for finding in analysis.findings for proof in finding.evidence}
 
 
 def _write_step(line: ExcerptLine | None) -> str:
@@ -147,20 +127,20 @@ def _request_logs(store: Store, lines: Sequence[ExcerptLine], gravest: ExcerptLi
 
 
 def _build_rows(
-    store: Store,
-    lines: Sequence[ExcerptLine],
-    marks: Mapping[ExcerptLine, LineMark],
-    gravest: ExcerptLine | None,
-    pasted: Sequence[ExcerptLine],
+    store: Store, lines: Sequence[ExcerptLine], gravest: ExcerptLine | None, pasted: Sequence[ExcerptLine]
 ) -> Iterator[PasteLine]:
-    has_failure = "first-failure" in marks.values()
+    facts = group_rows(list_status_facts(store), "proof")
     times = _map_times_by_file(pasted)
     unfinished = _find_unfinished_stop(pasted)
     previous: ExcerptLine | None = None
     for group in fold_repeats(lines):
         first, last = group[0], group[-1]
-        group_marks = [marks.get(line, "") for line in group]
-        meaning = _describe(first, is_aside=has_failure or gravest is not None)
+        if unfinished in group:
+            meaning = UNFINISHED_STOP
+        elif STATUS_XML.match(first.record.text):
+            meaning = describe_status_xml(_select_next_status(store, first))
+        else:
+            meaning = describe_meaning(first, facts.get(first.place, ()), is_aside=gravest is not None)
         yield {
             "evidence": store.evidences([first.place], first.record.node)[0][0]._asdict(),
             "node": None if first.record.node == NOBODY else first.record.node,
@@ -168,12 +148,20 @@ def _build_rows(
             "until": format_iso(last.record.ts),
             "count": len(group),
             "pause_s": _measure_pause(previous, first, times.get(first.place.source, [])),
-            "meaning": UNFINISHED_STOP if unfinished in group else meaning,
-            "mark": "first-failure" if "first-failure" in group_marks else group_marks[0],
+            "meaning": meaning,
+            "mark": "harmless" if first.verdict == "harmless" else "",
             "is_gravest": gravest in group,
             "is_apart": first.is_apart,
         }
         previous = last
+
+
+def _select_next_status(store: Store, root: ExcerptLine) -> list[Stated]:
+    """Return the facts of the status output that begins with a line."""
+    source, number = root.place.source, root.place.line
+    later = [fact for fact in list_status_facts(store) if fact.proof.source == source and fact.proof.line >= number]
+    first = min(later, key=lambda fact: fact.proof.line, default=None)
+    return [fact for fact in later if first and fact.snapshot == first.snapshot]
 
 
 def _map_times_by_file(lines: Sequence[ExcerptLine]) -> dict[int, list[float]]:
@@ -210,41 +198,11 @@ def _measure_pause(previous: ExcerptLine | None, line: ExcerptLine, times: Seque
     return round(pause) if pause >= MIN_PAUSE_S else 0
 
 
-def _describe(line: ExcerptLine, *, is_aside: bool) -> str:
-    """Return what is known of a line; a harmless one gets few words if it `is_aside` of a graver one."""
-    if line.answer and line.verdict == "harmless" and line.answer.matches and is_aside:
-        return f"Harmless: {line.answer.matches[0].problem.title}."
-    if line.answer and line.verdict in ("harmless", "known"):
-        text = describe_answer(line.answer)
-        return text[0].upper() + text[1:]
-    if of_service := _describe_service_line(line):
-        return of_service
-    numbers = describe_numbers([line.message]) if line.is_trouble else ""
-    kind = "" if compile_patterns("plain_kinds").fullmatch(line.kind) else line.kind
-    return f"{describe_line(kind, line.record.text) or describe_effect(line.effect)} {numbers}".strip()
-
-
-def _describe_service_line(line: ExcerptLine) -> str:
-    if (agent := line.of_agent) is None:
-        return ""
-    if cause := describe_cause(agent):
-        return cause
-    if agent.meaning.means == "symptom" and (line.service or line.record.level in ERROR_LEVELS):
-        return "The program reports a problem here. The underlying cause may be in other lines."
-    if agent.meaning.means == "noise" and line.service:
-        return "This line says nothing about a failure."
-    return ""
-
-
 def _list_open_questions(lines: Sequence[ExcerptLine], *, has_status: bool) -> Iterator[str]:
     if not has_status:  # a status may answer them
         yield from _list_open_ends(lines)
     if any(line.service for line in lines) and not any(line.event for line in lines):
         yield "what the cluster did"
-    nodes = {line.record.node for line in lines if line.is_logged}
-    if len(nodes) == 1 and nodes.isdisjoint({None, NOBODY}):
-        yield "what other nodes logged"
-    yield "what happened before them" if has_status else "what happened before and after them"
 
 
 def _list_open_ends(lines: Sequence[ExcerptLine]) -> Iterator[str]:

@@ -69,14 +69,6 @@ def summarize_status(store: Store) -> Iterator[str]:
             yield origin + text
 
 
-def list_status_statements(store: Store) -> Iterator[str]:
-    """Yield the facts of the last outputs in the form that the table of implications matches."""
-    for facts in _find_latest_outputs(store).values():
-        for one in facts:
-            state = one.describe_state() if one.subject == "resource" else f"{one.said or one.state} {one.action}"
-            yield f"status|{one.subject} {one.name} {state}"
-
-
 def _find_latest_outputs(store: Store) -> dict[tuple[str, str | None], list[Stated]]:
     pasted = {one.proof for one in read_short_input(store)}
     outputs = ([*facts] for _, facts in groupby(list_status_facts(store), lambda fact: fact.snapshot))

@@ -10,8 +10,6 @@ from pcmklog.report.narrative.lengths import spell_duration
 UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
 REQUEST = "the logs, the status and the configuration of all nodes"
 LOG_LACKS = ("logs", "cluster logs", "rotated logs", "common time")
-IMPLIES_HEADING = "What the lines imply"
-MARKS = {"first-failure": "first failure in these lines", "consequence": "consequence", "harmless": "harmless"}
 
 
 def format_title(account: LineAccount) -> str:
@@ -23,8 +21,8 @@ def format_title(account: LineAccount) -> str:
 
 def format_marks(row: PasteLine) -> str:
     """Return the labels of a line in brackets; empty if it has none."""
-    labels = [MARKS[row["mark"]]] if row["mark"] else []
-    if row["is_gravest"] and row["mark"] != "first-failure":
+    labels = ["harmless"] if row["mark"] == "harmless" else []
+    if row["is_gravest"]:
         labels.append("key line")
     if row["is_apart"] and row["at"]:  # a line without a time may be a heading
         labels.append("other program")

@@ -17,7 +17,6 @@ from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.report.log_excerpt.paste_facts import name_subject
-from pcmklog.report.log_excerpt.paste_implications import find_effect
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import PLACES, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
@@ -79,16 +78,10 @@ class ExcerptLine:
         is_of_service = self.of_agent is not None and self.of_agent.meaning.means == "symptom"
         return is_of_service or compile_patterns("symptoms").search(self.message) is not None
 
-    @cached_property
-    def effect(self) -> str:
-        """The kind of change that a logged command asks for."""
-        return find_effect(self.message)
-
     @property
     def statement(self) -> str:
         """The line in the form that the patterns of the tables match."""
-        kind = f"command.{self.effect}" if self.effect else self.kind
-        return f"{kind}|{self.record.program}: {self.message}"
+        return f"{self.kind}|{self.record.program}: {self.message}"
 
     @cached_property
     def of_agent(self) -> AgentLine | None:

@@ -61,6 +61,8 @@ def fill_template(template: str, finding: Finding) -> Prose:
         return []
     if finding.node == NOBODY:
         template = template.replace(ON_NODE, "")
+    if (finding.node or "").startswith("node "):  # a node that is known only by its ID already has the noun
+        template = template.replace("Node `<node>`", "`<node>`")
     return compose(template, values)
 
 

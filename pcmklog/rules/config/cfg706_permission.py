@@ -34,6 +34,7 @@ from pcmklog.words import clock, times
 DENIED = "Permission denied"
 # Kinds that are a refusal by themselves, and kinds that are one when the reason says so.
 ALWAYS = ("pacemakerd.acl_failed", "corosync.client_denied", "messaging.not_authentic", "ipc.denied")
+OF_CLIENTS = ("corosync.client_denied", "ipc.denied")
 WITH_REASON = (
     "corosync.config_error",
     "corosync.key_unreadable",
@@ -96,12 +97,16 @@ def permission(store: Store) -> Iterator[Finding]:
         first, until = group[0], group[-1].ts
         again = _count_repeats(group)
         what = "denied a client access" if first.kind == "corosync.client_denied" else "was denied access"
+        # These lines identify only a user, so they do not show that the client was a cluster daemon.
+        is_unknown_client = "uid" in first.fields and all(event.kind in OF_CLIENTS for event in group)
         yield Finding(
             first.node,
             f"{first.daemon} {what} on {first.node} at {clock(first.ts)}: {first.text.rstrip('. ')}{again}.",
             at=first.ts,
             until=until if until != first.ts else None,
             evidence=tuple(event.id for event in group[:12]),
+            variant="unknown-client" if is_unknown_client else "",
+            extra={"uid": first.fields["uid"]} if is_unknown_client else {},
         )
 
 

@@ -100,9 +100,19 @@ def match_short_input(store: Store) -> list[Match]:
     records = read_short_input(store) if problems else []
 
     def list_nearby(record: Record) -> list[Record]:
-        return [one for one in records if record.ts is None or one.ts is None or abs(one.ts - record.ts) <= PASTED_S]
+        near = [one for one in records if record.ts is None or one.ts is None or abs(one.ts - record.ts) <= PASTED_S]
+        return [*near, *_find_transport(store, record)]
 
     return match_problems(records, BundleSetup(store), list_nearby, problems)
+
+
+def _find_transport(store: Store, record: Record) -> list[Record]:
+    """Return the line with the transport that Corosync used at the time of a record.  It is logged only at startup."""
+    if record.ts is None:
+        return []
+    logged = store.events("totem.transport", node=record.node)
+    earlier = [event for event in logged if event.ts is not None and event.ts <= record.ts]
+    return [convert_event(earlier[-1])] if earlier else []
 
 
 def match_lines(store: Store, proofs: Iterable[Proof]) -> list[Match]:
@@ -128,7 +138,8 @@ def match_lines(store: Store, proofs: Iterable[Proof]) -> list[Match]:
             return records
         lines = read_lines(store, record.node, ts - NEARBY_S, ts + NEARBY_S)
         others = (one for one in lines if one.proof != record.proof and record.text not in one.message)
-        return [*records, *(Record(one.message, one.proof, one.program, one.node, one.ts) for one in others)]
+        near = (Record(one.message, one.proof, one.program, one.node, one.ts) for one in others)
+        return [*records, *near, *_find_transport(store, record._replace(ts=ts))]
 
     return match_problems(records, BundleSetup(store), read_nearby) if records else []
 

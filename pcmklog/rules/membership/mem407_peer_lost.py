@@ -25,6 +25,7 @@ the other nodes wait, or risk running them twice.
 
 from collections import defaultdict
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.database.near import index_by_time
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
@@ -36,6 +37,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
 from pcmklog.state.membership.member_losses import (
     FOREVER,
+    LEAVE_S,
     MemberLoss,
     PlannedStops,
     find_partitions,
@@ -126,9 +128,27 @@ def peer_lost(store: Store) -> Iterator[Finding]:
             mine[-1].append(loss)
         else:
             mine.append([loss])
-    yield from (_finding(store, group) for group in _together([one for mine in groups.values() for one in mine], store))
+    for group in _together([one for mine in groups.values() for one in mine], store):
+        yield _doubt_loss(store, _finding(store, group), stops)
     if not groups and not divided and is_excerpt(store):
         yield from _missed(store)
+
+
+def _doubt_loss(store: Store, finding: Finding, stops: PlannedStops) -> Finding:
+    """Return a loss as a warning if the node is known only by its ID, and may be one that had just been stopped."""
+    if finding.at is None or finding.node is None or not finding.node.startswith("node "):
+        return finding
+    identified = {*map_member_names(store).values()}
+    stopped = [node for node in stops.list_stopping(finding.at, LEAVE_S, after=0) if node not in identified]
+    stopped = [node for node in stopped if node not in finding.nodes and not node.startswith("node ")]
+    if len(stopped) != 1:
+        return finding
+    title = (
+        f"No leave message arrived from {finding.node} at {clock(finding.at)}, just after {stopped[0]} had been "
+        "stopped cleanly. The logs do not show whether they are the same node."
+    )
+    extra = {"stopped": stopped[0]}
+    return replace(finding, title=title, severity="warning", confidence=UNSURE, variant="after-stop", extra=extra)
 
 
 def _missed(store: Store) -> Iterator[Finding]:

@@ -97,14 +97,9 @@ def test_lines_without_a_header_keep_their_place_and_get_no_time(paste, view):
 def test_the_page_has_the_marks_and_the_lines_stay_text(tmp_path):
     (tmp_path / "paste.txt").write_text(log(FAILED_START) + "no signature <b>here</b>\n")
     page = render(analyze([tmp_path / "paste.txt"], jobs=1), "html")
-    assert "[first failure in these lines]" in page
+    assert "[key line]" in page
     assert "no signature &lt;b&gt;here" in page
     assert "<b>here</b>" not in page
-
-
-def test_a_result_is_a_consequence_only_of_an_error_of_its_own_resource(paste):
-    lines = "pgsql(db)[9]: ERROR: The tablespace is gone", FAILED_START, FAILED_START.replace("for db", "for web")
-    assert [row["mark"] for row in list_rows(paste(log(*lines)))] == ["first-failure", "consequence", ""]
 
 
 def test_a_broken_pipe_ranks_below_the_error_that_explains_it(paste):

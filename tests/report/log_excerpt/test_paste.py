@@ -4,7 +4,6 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
-from pcmklog.report.log_excerpt.paste_implications import list_implications
 from pcmklog.report.markdown.ticket import LONGEST
 from pcmklog.report.quotations import format_message
 from tests.support.documents import fold, read_summary
@@ -199,12 +198,6 @@ def test_status_output_does_not_continue_the_last_log_line(paste):
     assert render(report, "text").count("systemd") == 1
 
 
-def test_a_chain_of_restarts_is_traced_to_its_origin(paste):
-    plan = "pacemaker-schedulerd[6]: notice: Actions: Restart {} ( oak ) due to required {} start"
-    explained = paste(log((0, plan.format("web", "db")), (0, plan.format("db", "disk"))))["postmortem"]["paste"]
-    assert ["disk" in text for text in (*explained["implies"], *explained["ask_for"])] == [True, True]
-
-
 def test_lines_without_an_event_keep_their_zone_and_are_explained(paste):
     command = "sudo[5]: ann : PWD=/ ; USER=root ; COMMAND=/usr/bin/umount -l /srv"
     report = paste(log((0, command), (40, "sshd[8]: Server listening on :: port 22.")).replace("+00:00", "+02:00"))
@@ -219,19 +212,6 @@ def test_lost_attributes_are_quoted_and_errors_that_stand_apart_are_not_counted(
     report = paste(log((0, "nrpe[4]: Error: Could not complete SSL handshake"), (1, removed)))
     assert report["postmortem"]["paste"]["left_out"] == 0
     assert "not recognised" not in report["postmortem"]["result"]
-
-
-@pytest.mark.parametrize(
-    ("statement", "objection"),
-    [
-        ("corosync.stopped_by_admin|corosync: Node 1 was shut down by sysadmin", "child.fatal|pacemakerd: "),
-        ("resource.ok|crmd: Result of stop operation for db on oak: ok", "resource.failed|crmd: "),
-        ("quorum.waiting_for_all|corosync: ", "quorum.gained|corosync: "),
-    ],
-)
-def test_nothing_is_implied_that_another_line_refutes(statement, objection):
-    assert list_implications([statement])
-    assert list_implications([statement, objection]) == []
 
 
 @pytest.mark.parametrize("rest", ["", STATUS.format("Stopped")], ids=["alone", "with status"])
@@ -311,49 +291,12 @@ def test_only_a_shutdown_that_the_dc_expected_excuses_a_loss(paste, text, is_cle
     assert set(losses) <= {"info"} if is_clean else losses == ["warning"]
 
 
-@pytest.mark.parametrize(
-    "statement",
-    [
-        "resource.stop_planned|pengine: Stop db ( oak ) due to node availability",
-        "resource.move_planned|pengine: Move db ( oak -> elm )",
-        "resource.ok|crmd: Result of stop operation for db on oak: ok",
-        "status|resource db Stopped",
-        "knet.link_down|corosync: link: host: 2 link: 0 is down",
-    ],
-)
-def test_a_line_with_many_readings_gets_a_request_and_no_guess(statement):
-    (implied,) = list_implications([statement])
-    assert (implied.text, bool(implied.request)) == ("", True)
-
-
-def test_a_join_that_was_put_off_gets_a_request_for_its_timeout():
-    (implied,) = list_implications(["join.delayed|crmd: Delaying join-4 finalization while transition in progress"])
-    assert "join-finalization-timeout" in implied.request
-
-
-def test_a_volume_that_was_not_released_explains_only_a_later_refusal(paste):
-    said = (
-        "Unable to deactivate shop/db",
-        "Someone else owns this logical volume",
-        "Removing ownership tag (oak) from shop/db",
-    )
-    held, refused, released = (f"|rgmanager: {text}" for text in said)
-    report = paste(log(*((0, f"rgmanager[4]: [lvm] {text}") for text in said[:2])))
-    assert "shop/db" in report["postmortem"]["paste"]["implies"][0]
-    assert list_implications([refused, held]) == list_implications([held, released, refused]) == []
-
-
-def test_a_start_that_is_not_configured_bars_all_nodes():
-    (implied,) = list_implications(["resource.failed|crmd: Result of start operation for db on oak: Not configured"])
-    assert "every node" in implied.text
-
-
 @pytest.mark.parametrize("view", ["md", "postmortem"])
 def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
     report = paste(log((0, "seatd[8]: <b>seat</b> `7` @ann"), (1, RESULT.format("monitor", "not running"))))
     text, explained = render(report, view), report["postmortem"]["paste"]
     assert "+00:00 oak seatd[8]: <b>seat</b> `7` @ann``" in text
-    parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
+    parts = explained["quoted"][1]["meaning"], *explained["ask_for"], *explained["cannot_show"]
     assert [part for part in parts if fold(part).lower() not in fold(text).lower()] == []
 
 
@@ -361,7 +304,7 @@ def test_a_paste_of_long_lines_fits_into_a_ticket_with_its_gravest_line(paste):
     lines = [(at, f"kernel: seat {at} {'moves ' * 150}") for at in range(58)]
     text = render(paste(log(*lines, (59, RESULT.format("start", "error")))), "md")
     assert len(text) <= LONGEST
-    assert "first failure" in text
+    assert "key line" in text
 
 
 def list_steps(report):

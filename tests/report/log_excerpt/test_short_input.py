@@ -28,10 +28,6 @@ def examine(tmp_path):
     return examine_text
 
 
-def list_marks(report):
-    return [row["mark"] for row in report["postmortem"]["paste"]["quoted"]]
-
-
 def test_a_timeout_is_no_outage_and_its_line_is_quoted_once_as_it_was_logged(examine):
     summary = read_summary(examine(log(TIMED_OUT, RESULT.format("stop", "ok"))))
     assert summary.startswith("till timed out during a health check on oak.")
@@ -49,21 +45,11 @@ def test_several_incidents_get_no_table_of_outages(examine):
 def test_the_title_gives_the_order_of_failures_but_no_cause(examine):
     report = examine(log(RING_BROKEN, PEER_LEFT))
     assert "dropped out of the cluster after the Corosync token timed out" in report["incidents"][0]["title"]
-    assert list_marks(report) == ["first-failure", "consequence"]
 
 
 def test_the_title_does_not_generalise_a_line(examine):
     summary = read_summary(examine(log(*["corosync[3]: [KNET  ] nsscrypto: Incorrect packet size."] * 2)))
     assert summary.startswith("oak has received packets without its encryption")
-
-
-def test_no_line_is_the_first_failure_if_an_earlier_line_reports_one(examine):
-    lines = (
-        "nfsserver(share)[6]: ERROR: nfs-mountd is not running",
-        "systemd[1]: Failed to start NFS Mount Daemon.",
-    )
-    assert "consequence" not in (marks := list_marks(examine(log(*lines))))
-    assert marks[1] == ""
 
 
 def test_a_longer_input_gets_an_account_and_keeps_its_timeline(examine):

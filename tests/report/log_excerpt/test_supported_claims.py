@@ -50,14 +50,13 @@ def test_a_peer_whose_links_all_fall_together_may_have_been_down(examine):
     assert "it was down or cut off" in report["findings"][0]["title"]
 
 
-def test_the_error_of_a_fence_agent_is_the_first_failure_and_a_success_is_none(examine):
+def test_a_successful_fencing_operation_is_not_the_key_line(examine):
     texts = (
         "fence_ipmilan[61]: Timed out waiting to power ON",
         "pacemaker-fenced[41]:  notice: Operation 'reboot' [61] targeting elm using bmc returned 0",
         "pacemaker-fenced[41]:  notice: Operation 'reboot' targeting elm by oak for pacemaker-controld.44@oak: OK",
     )
     report = examine(log(*enumerate(texts)))
-    assert [row["mark"] for row in report["postmortem"]["paste"]["quoted"]] == ["first-failure", "", ""]
     assert not any(row["is_gravest"] for row in report["postmortem"]["paste"]["quoted"][1:])
     assert "Only a symptom" not in summarize(report)
 
@@ -98,10 +97,6 @@ def test_quoted_lines_that_keep_their_local_times_are_not_said_to_be_in_utc(exam
     assert "The lines, in UTC" not in summary
 
 
-def list_first_failures(report):
-    return [line for line in report["postmortem"]["paste"]["quoted"] if line.get("mark") == "first-failure"]
-
-
 def test_a_missing_fence_device_is_no_failed_fencing(examine):
     refusal = (
         "pacemaker-schedulerd[43]:  error: Resource start-up disabled since no STONITH resources have been defined"
@@ -109,16 +104,3 @@ def test_a_missing_fence_device_is_no_failed_fencing(examine):
     summary = summarize(examine(log((0, refusal))))
     assert "could not be fenced" not in summary
     assert "no fence device is configured" in summary
-
-
-def test_the_notice_to_cman_about_a_fencing_is_no_failure(examine):
-    fenced = "crmd[44]:   notice: tengine_stonith_notify: Peer elm was terminated (reboot) by oak for oak: OK (ref=1)"
-    told = "crmd[44]:   notice: tengine_stonith_notify: Notified CMAN that 'elm' is now fenced"
-    assert list_first_failures(examine(log((0, fenced), (0, told)))) == []
-
-
-def test_the_order_in_which_the_scheduler_repeats_failures_is_not_their_order_in_time(examine):
-    recorded = "pacemaker-schedulerd[43]:  warning: Unexpected result (error) was recorded for start of {} on oak at {}"
-    later, earlier = recorded.format("till", "Jun  2 11:50:00 2026"), recorded.format("safe", "Jun  2 09:10:00 2026")
-    assert list_first_failures(examine(log((0, later), (0, earlier)))) == []
-    assert list_first_failures(examine(log((0, later), (9, later)))) == []

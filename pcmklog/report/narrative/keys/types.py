@@ -112,8 +112,7 @@ class LineEntry(Entry):
     problems: list[str]  # the ids of the known problems that fit
 
 
-LineMark = Literal["first-failure", "consequence", "harmless", ""]
-FIRST_FAILURE: LineMark = "first-failure"
+LineMark = Literal["harmless", ""]
 OutcomeKind = Literal[
     "finding", "crash", "backtrace", "respawn", "problem", "error", "shutdown", "warning", "harmless", "none"
 ]
@@ -155,8 +154,8 @@ class Paste(LineAccount):
     outcome: PasteOutcome
     shows: list[str]  # its last events, as clauses
     status: list[str]  # what its status output says
-    implies: list[str]  # what follows from its lines and its status together
-    ask_for: list[str]  # what would settle that
+    implies: list[str]  # always empty, but a documented key
+    ask_for: list[str]  # besides the logs
     cannot_show: list[str]
     step: str  # for the gravest line, where there is no incident of the cluster
     service: str  # whose log file it quotes, such as "redis"; else empty
