@@ -72,6 +72,11 @@ def find_shared_zone(store: Store) -> Zone | None:
     if offsets <= {0}:
         return None
     names = sorted({own.key for own in rules.values() if isinstance(own, ZoneInfo)})
+    return _choose_zone(names, offsets, samples)
+
+
+def _choose_zone(names: list[str], offsets: set[float], samples: list[tuple[float, float]]) -> Zone | None:
+    """Return a zone that has the observed offset at the time of each sample, if possible one of the named zones."""
     matching = [name for name in names if all(get_offset(ZoneInfo(name), at) == offset for at, offset in samples)]
     if len(offsets) == 1:
         # Of several names, none is right for all nodes.  Redaction could take a name such as Singapore for a host.

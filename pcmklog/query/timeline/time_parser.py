@@ -216,6 +216,11 @@ def _on(day: date, clock: str, text: str, known: TimeContext) -> float:
     if written and "/" not in written:
         written = written.upper()
     zone = parse_display_zone(written) if written else known.zone or display_zone()
+    return _choose_reading(at, zone, known)
+
+
+def _choose_reading(at: datetime, zone: Zone, known: TimeContext) -> float:
+    """Return the timestamp of a local time, which may have occurred twice."""
     first, second = (at.replace(tzinfo=zone.rules, fold=fold).timestamp() for fold in (0, 1))
     if first >= second:
         return first

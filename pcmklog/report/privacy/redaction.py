@@ -1,6 +1,7 @@
 """Replace the names and addresses of a bundle by stand-ins, and hide its secrets."""
 
 import re
+from collections.abc import Iterable, Mapping
 from ipaddress import IPv4Address, IPv6Address
 from itertools import accumulate
 from typing import Literal
@@ -85,11 +86,7 @@ class Redaction:
         mapped = {old.lower() for kind in PRECEDENCE for old in standins.known[kind]}
         for label in find_bundle_labels(store, bundle):
             standins.name("bundle", label)
-        for kind, every in names.by_kind.items():
-            for name in every:
-                # A name from an earlier run keeps its stand-in, unless it now proves to be part of the cluster.
-                if kind in CLUSTER_KINDS or name.lower() not in mapped:
-                    standins.name(kind, name)
+        self._assign_standins(names.by_kind, mapped)
         known = {old: new for kind in PRECEDENCE for old, new in standins.known[kind].items()}
         self._replaced = {old.lower() for old in known}
         unreplaced = names.like_standins - self._replaced
@@ -107,6 +104,13 @@ class Redaction:
         self._domain_finder = automata.BytesFinder(endings) if endings else None
         self._addresses: dict[bytes, bytes] = {}  # the replacements of the IPv4 addresses that were met
         self._zone_names = [zone.name for zone in (store.zone, find_shared_zone(store)) if zone and "/" in zone.name]
+
+    def _assign_standins(self, names_by_kind: Mapping[str, Iterable[str]], mapped: set[str]) -> None:
+        for kind, names in names_by_kind.items():
+            for name in names:
+                # A name from an earlier run keeps its stand-in, unless it now proves to be part of the cluster.
+                if kind in CLUSTER_KINDS or name.lower() not in mapped:
+                    self.standins.name(kind, name)
 
     def list_domain_owners(self) -> list[str]:
         """Return the labels such as `acme` of acme.de, which are replaced only as part of their domain."""
