@@ -9,7 +9,6 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.diagnosis.result import Diagnosis
@@ -17,7 +16,6 @@ from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.first_failure import list_series
-from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.involved_operations import list_involved_operations
@@ -198,8 +196,8 @@ def _explain_cluster(
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
         if has_leads and (place < MIN_WITH_LINES or place * _measure_bundle(store) < LINES_BUDGET_BYTES):
-            report = _add_key_lines(store, report, findings, own)
             report = _add_changes_since_success(store, report, findings, own)
+            report = _add_comparison(store, report, findings, own)
         yield _add_advice(store, report, own, has_settings=is_detailed)
 
 
@@ -240,26 +238,6 @@ def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:
     return report
 
 
-def _add_key_lines(
-    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
-) -> IncidentReport:
-    """Return the report with the lines around its first failure, unless the diagnosis explains that."""
-    is_explained = report.grade == "cause" and (report.select_graded("cause") or report.first_triggers)
-    is_circumstance = isinstance(report.main_cause, Concluded | RuleStates) and not report.is_answered
-    lacks_act = (
-        is_circumstance
-        and report.root.operation
-        and not any(isinstance(claim, ACTS) for claim in report.list_reasons())
-    )
-    if is_explained and not (report.open_trigger or lacks_act):
-        return report
-    from pcmklog.incidents.comparisons.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
-
-    with contain_errors(store, "the choice of lines"):
-        return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
-    return report
-
-
 def _add_changes_since_success(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
 ) -> IncidentReport:
@@ -270,6 +248,17 @@ def _add_changes_since_success(
 
     with contain_errors(store, "the search for changes since the last success"):
         return replace(report, since_success=find_since_success(store, report, findings, incidents))
+    return report
+
+
+def _add_comparison(
+    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> IncidentReport:
+    """Return the report with the comparisons for a failure whose cause is open, or is only the last link."""
+    from pcmklog.incidents.comparisons.compare import compare_failure  # noqa: PLC0415 - an excerpt has none
+
+    with contain_errors(store, "the comparisons"):
+        return replace(report, comparison=compare_failure(store, report, findings, incidents))
     return report
 
 

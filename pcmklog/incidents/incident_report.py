@@ -48,6 +48,7 @@ from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
     from pcmklog.incidents.comparisons.changes.value import SinceSuccess
+    from pcmklog.incidents.comparisons.comparison import Comparison
     from pcmklog.incidents.comparisons.lead import Lead
     from pcmklog.incidents.decisions import ToldDecision
 
@@ -92,6 +93,7 @@ class IncidentReport:
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     key_lines: tuple[Lead, ...] = ()  # to be quoted, where the cause is open
     since_success: SinceSuccess | None = None  # where the cause is open, or is only the last link
+    comparison: Comparison | None = None  # where the cause is open, or is only the last link
     first_failure: Found | None = None  # with which the way to the headline's finding began
     second_fault: Found | None = None  # that the first failure brought to light
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack

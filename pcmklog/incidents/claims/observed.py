@@ -46,6 +46,7 @@ class ProgramLogged(Claim):
 
     One that `is_symptom` is known to say only that something failed.  One that `is_fatal` ended a start.  One that
     `stands_alone` is all that is known of its failure: beside the cause of another service, or of a new resource.
+    One that `is_unknown` has no known meaning, so it is reported only as evidence for another cause.
     """
 
     program: str
@@ -55,6 +56,7 @@ class ProgramLogged(Claim):
     is_symptom: bool = False
     is_fatal: bool = False
     stands_alone: bool = False
+    is_unknown: bool = False
 
 
 class CommandRun(Claim):

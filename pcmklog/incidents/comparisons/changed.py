@@ -9,7 +9,14 @@ from pcmklog.incidents.comparisons.changes.background import LOOK_BACK_S, list_b
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, Record, list_candidates, list_later_candidates
 from pcmklog.incidents.comparisons.changes.criteria import Criteria, derive_criteria, make_linker
 from pcmklog.incidents.comparisons.changes.needs import Relations
-from pcmklog.incidents.comparisons.changes.ranking import MAX_REPEATS, Rated, Scope, choose_changes, rank_all_changes
+from pcmklog.incidents.comparisons.changes.ranking import (
+    MAX_REPEATS,
+    Rated,
+    Scope,
+    choose_changes,
+    conclude_change,
+    rank_all_changes,
+)
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead, RelationKind, UnitsChanged
 from pcmklog.model import Finding
@@ -127,6 +134,7 @@ class _View:
             first=min(filter(None, times), default=None),
             other_nodes=change.other_nodes,
             is_routine=shape is not None,
+            change=conclude_change(rated),
         )
         is_host_event = isinstance(record, Activity) and record.kind not in ("command", "package")
         if change.at is None or not (is_host_event or isinstance(record, UnitsChanged | JobRun)):

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.database.once import once
 from pcmklog.incidents.comparisons.boots import list_boot_differences
-from pcmklog.incidents.comparisons.candidates import Candidates
+from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
 from pcmklog.incidents.comparisons.changed import list_changed
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.differs import list_differs, list_file_limits
@@ -19,6 +19,8 @@ from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState
+    from pcmklog.state.host.logs.records import LogLine
+    from pcmklog.state.host.logs.shapes import ShapeHistory
 
 FOR_REPORT, FOR_EVIDENCE = 1, 512
 """So many blocks of large logs are read for older rare lines: for each incident of a report, and for a single one."""
@@ -29,38 +31,46 @@ class Leads:
 
     def __init__(self, store: Store, focus: Focus, blocks: int = FOR_REPORT, findings: Sequence[Finding] = ()) -> None:
         self._store, self.focus, self._findings = store, focus, findings
-        self._relations = Relations(store, focus)
-        self._candidates = Candidates(store, focus, self._relations, blocks)
-        self.new = list_new(store, focus, self._relations, self._candidates)
+        self.relations = Relations(store, focus)
+        self._candidates = Candidates(store, focus, self.relations, blocks)
+        self.new = list_new(store, focus, self.relations, self._candidates)
         self.errors = [*dict.fromkeys((*list_errors(self.new), *filter(None, (one.quote for one in focus.findings))))]
-        self._relations.add_errors(self.errors)
+        self.relations.add_errors(self.errors)
 
     @cached_property
     def changed(self) -> list[Lead]:
         """What was done."""
-        return list_changed(self._store, self.focus, self._relations, self._candidates, (self._findings, self.differs))
+        return self.rank_changes(self.focus)
+
+    def rank_changes(self, focus: Focus) -> list[Lead]:
+        """Return the list `changed` for the same focus with the failures and errors that a diagnosis has chosen."""
+        return list_changed(self._store, focus, self.relations, self._candidates, (self._findings, self.differs))
 
     @cached_property
     def differs(self) -> list[Lead]:
         """What is not as on the peers, or as at the last good boot."""
-        return list_differs(self._store, self.focus, self._relations, self.boot_differences)
+        return list_differs(self._store, self.focus, self.relations, self.boot_differences)
 
     @cached_property
     def boot_differences(self) -> list[Lead]:
         """The part of `differs` that has times."""
-        return [*list_boot_differences(self._store, self.focus, self._relations)]
+        return [*list_boot_differences(self._store, self.focus, self.relations)]
+
+    def find_histories(self, line: LogLine) -> Sequence[ShapeHistory]:
+        """Return when each node logged the message of a line."""
+        return self._candidates.histories.find(line.program, shape_of(line.message))
 
     def list_stands(self, findings: Sequence[Finding], states: Iterable[EndState] = ()) -> list[Lead]:
         """Return how things stood; `findings` are those outside of the incident."""
         from pcmklog.incidents.comparisons.stands import list_stands  # noqa: PLC0415 - a report has parts of its own for it
 
-        return list_stands(self._store, self.focus, self._relations, (self.errors, self.changed), (findings, states))
+        return list_stands(self._store, self.focus, self.relations, (self.errors, self.changed), (findings, states))
 
     def list_doubts(self) -> list[Lead]:
         """Return the part of `list_stands` that may be at fault."""
         from pcmklog.incidents.comparisons.stands import list_doubts  # noqa: PLC0415
 
-        return rank_leads(list_doubts(self._store, self.focus, self._relations), 0.0)
+        return rank_leads(list_doubts(self._store, self.focus, self.relations), 0.0)
 
     @property
     def limits(self) -> list[Limit]:

@@ -6,11 +6,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
-from pcmklog.incidents.failures.concern import Concern
+from pcmklog.incidents.failures.concern import RELAYED_TASK, Concern
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, is_of_cluster
-from pcmklog.incidents.failures.subjects import Subject, describe_subject
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, find_beginning
 from pcmklog.incidents.failures.tied_lines import read_tied_lines, reports_trouble
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.store import Store
@@ -19,6 +20,9 @@ MAX_LAST_LINES = 6
 MAX_EARLIER_ERRORS = 2  # that take the place of last lines, because the first error often explains the later ones
 MAX_CONTEXT = 2  # usual lines before the first new one
 MAX_COMPARED = 200  # different messages of each run
+ROUNDING_S = 1.0  # some logs have whole seconds
+LAST_MOMENTS_S = 10.0  # before the last line of a lost node
+STOP_BEGINS = re.compile(r"Running stop |Stopping ")
 UNIT_RESULT = re.compile(
     r"^Failed to start |Failed with result '(?:exit-code|signal|core-dump)'|code=exited,? status=1(?:/FAILURE)?$"
     r"|entered failed state|^\S+ failed\.$|: Consumed |^Start(?:ing|ed) "
@@ -54,7 +58,30 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
     """Return the lines of a failed operation or daemon, without those of the recovery that followed."""
     if not subject.is_operation:
         return read_run(store, subject, subject.finding.node or "", subject.since, subject.until)
-    return _select_own(Concern(store, subject).list_lines())
+    lines = _select_own(Concern(store, subject).list_lines())
+    return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
+
+
+def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> list[LogLine]:
+    """Return the lines without those of the stop with which the cluster answered the failure."""
+    finding, failed = subject.finding, subject.until - AFTER_S
+    stop = find_beginning(store, strip_instance(finding.resources[0]), "stop", finding.node, subject.until)
+    has_stopped, kept = False, []
+    for line in lines:
+        # In a log with whole seconds, the first line of the stop can appear to precede the request.
+        is_announcement = line.ts > failed - ROUNDING_S and STOP_BEGINS.match(line.message) is not None
+        has_stopped = has_stopped or is_announcement or (stop is not None and failed <= stop <= line.ts)
+        is_relayed = RELAYED_TASK.search(line.program) is not None and "_stop_" not in line.program
+        if is_relayed or not has_stopped:  # Pacemaker logs an operation's output after its result
+            kept.append(line)
+    return kept
+
+
+def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
+    """Return what any program logged up to the last line of a node, without the details of the cluster's daemons."""
+    lines = read_lines(store, last.node, last.ts - LAST_MOMENTS_S, last.ts)
+    is_detail = {line for line in lines if is_of_cluster(line) and line.level in ("info", "debug", "trace")}
+    return select_last_lines([line for line in lines if line.node and line not in is_detail])
 
 
 def _select_own(tied: Iterable[tuple[LogLine, Tie]]) -> list[LogLine]:
@@ -77,7 +104,7 @@ def _is_of_daemon(line: LogLine, subject: Subject) -> bool:
 def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) -> list[ComparedLine]:
     """Return about six of the last lines, each message once, and mark those that the `good` run lacks."""
     distinct = _drop_repeats(lines)
-    informative = [line for line in distinct if not _only_repeats_result(line)] or distinct
+    informative = [line for line in distinct if not only_repeats_result(line)] or distinct
     usual = _drop_repeats(good)
     compared = [ComparedLine(line, bool(usual) and _find_similar(line, usual) is None) for line in informative]
     earlier, last = compared[:-MAX_LAST_LINES], compared[-MAX_LAST_LINES:]
@@ -88,7 +115,8 @@ def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) ->
     return last[max(first_new - MAX_CONTEXT, 0) :]
 
 
-def _only_repeats_result(line: LogLine) -> bool:
+def only_repeats_result(line: LogLine) -> bool:
+    """Return whether systemd only repeats in a line that a unit started or failed."""
     return line.program == "systemd" and UNIT_RESULT.search(line.message) is not None
 
 

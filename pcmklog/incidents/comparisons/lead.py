@@ -10,6 +10,7 @@ from pcmklog.common import packaged
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState
+    from pcmklog.incidents.comparisons.changes.value import RankedChange
     from pcmklog.model import Finding, Line
     from pcmklog.rules.checks.setup import Trap
     from pcmklog.state.config.changes import Change
@@ -150,6 +151,7 @@ class Lead(NamedTuple):
     other_nodes: tuple[str, ...] = ()
     is_routine: bool = False
     burst: tuple[Lead, ...] = ()  # the lesser leads whose lines are among its own
+    change: RankedChange | None = None  # in the list of changes, its link to the failure
 
 
 class Limit(NamedTuple):

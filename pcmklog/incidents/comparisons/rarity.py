@@ -67,6 +67,10 @@ class Histories:
             return Rarity(value, max(own.lines, 1), own.first_ts, own.interval, peers, self._certainty)
         return Rarity(value, peers=peers, certainty=self._certainty)
 
+    def find(self, program: str, shape: Hashable) -> Sequence[ShapeHistory]:
+        """Return the histories of a shape on all nodes, including those that begin after the focus."""
+        return self._by_shape.get((program, shape), ())
+
     def _rate_alike(self, alike: Sequence[ShapeHistory]) -> float:
         pairs = [(Routine(self._log_begins[one.node, one.program], self._focus.onset), one) for one in alike]
         if any(routine.is_daily(history.quiet_days, history).is_yes for routine, history in pairs):

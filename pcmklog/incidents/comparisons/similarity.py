@@ -18,7 +18,7 @@ STABLE_VALUE = re.compile(r"\d+\.\d+\.\d|(?<![\w:])/[\w.-]+/|[\w.-]+:\d{2,5}\b(?
 """A version, an address, a path or a host with its port."""
 STABLE_NAME = re.compile(r"(?i)\W*(?:version|release|port|uid|gid|user|group|mode|role|limit|max\w*|format)\b")
 """The names of values that stay the same from one run to the next, unlike counters and durations."""
-TEMPORARY = re.compile(r"/tmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}")
+TEMPORARY = re.compile(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}")
 
 
 def strip_prefix(message: str) -> str:

@@ -137,7 +137,7 @@ def diagnose_incident(
     remedies = _add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies)
     note("_choose_remedies", Remedy, (*remedies, *afterwards))
     note("_list_circumstances", Claim, claims)
-    note("order_claims", Claim, ordered := order_claims(claims))
+    note("order_claims", Claim, ordered := order_claims(_drop_unknown_messages(claims)))
     refuted, no_link = split_dismissed(_list_dismissed([*first, *second]), claims)
     return Diagnosis(
         claims=ordered,
@@ -157,6 +157,16 @@ def diagnose_incident(
         explained_apart=explained_apart,
         left_open=left_open,
     )
+
+
+def _drop_unknown_messages(claims: list[AnyClaim]) -> list[AnyClaim]:
+    """Return the claims without messages of unknown meaning, unless a root cause explains them.
+
+    Choosing one of them would be a guess.  The comparisons show the program's last lines instead.
+    """
+    if any(map(is_root_cause, claims)):
+        return claims
+    return [claim for claim in claims if not (isinstance(claim, ProgramLogged) and claim.is_unknown)]
 
 
 def _try_listing[**Arguments, Item](

@@ -8,8 +8,8 @@ from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.comparisons.changes.search import add_diagnosis
 from pcmklog.incidents.comparisons.collect import FOR_EVIDENCE, Leads, read_lead_lines
+from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.wording import describe_limit

@@ -35,11 +35,15 @@ class Code(NamedTuple):
 
 
 class ListedLine(NamedTuple):
-    """A line of the bundle: its citation, its time if it has one, and its verbatim text."""
+    """A line of the bundle: its citation, its time if it has one, and its verbatim text.
+
+    A `mark` of one character precedes the citation.  If one line of a listing has a mark, the others have a space.
+    """
 
     citation: Piece
     time: str
     text: str
+    mark: str = ""
 
 
 class Listing(NamedTuple):

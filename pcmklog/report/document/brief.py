@@ -25,6 +25,7 @@ from pcmklog.report.narrative.parts import (
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts
 from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.narrative.parts.comparisons import write_comparisons
 
 
 def build_brief(report: Report) -> list[Block]:
@@ -52,6 +53,7 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
     has_hazard = any(account.incident.get("precautions") for account in accounts)
     if has_hazard:  # a reader who misses these warnings could advise a step that loses data
         yield from actions
+    yield from write_comparisons(first)
     yield from proof.write_evidence(first)
     yield from proof.write_doubts(first)
     if has_several:

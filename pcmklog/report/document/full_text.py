@@ -34,6 +34,7 @@ from pcmklog.report.narrative.parts import (
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.notes import authored
 
 TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "healthy"}
@@ -139,9 +140,10 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
     if has_timeline and "paste" not in writer.postmortem:  # the lines of an excerpt are explained one by one
         yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
+    yield from write_comparisons(account)
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
-        from pcmklog.report.narrative.parts.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
+        from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
 
         yield from write_comparison(writer.report, waterfall)
 

@@ -21,6 +21,7 @@ from pcmklog.report.narrative.parts import (
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.narrative.parts.guides import write_guides
 from pcmklog.report.notes import authored
@@ -63,6 +64,7 @@ def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]
     yield from authored.write_statements(writer)
     yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
+    yield from write_comparisons(account)
     yield from write_actions(writer, [account], minor={other_incidents.name_by_time(own): own for own in small})
     yield from proof.write_notes_on(account)
     yield from proof.write_doubts(account, *lacks.write_lacks(writer, [account]))
@@ -113,6 +115,7 @@ def _write_one_of_several(account: Account) -> Iterator[Block]:
     yield from answer.write_attribution(account) if account.writer.reader == "engineer" else ()
     yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
+    yield from write_comparisons(account)
     yield from proof.write_doubts(account)
 
 

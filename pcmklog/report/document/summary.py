@@ -38,6 +38,7 @@ from pcmklog.report.narrative.parts import (
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts
 from pcmklog.report.narrative.parts.actions import write_actions, write_review_actions
+from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.notes import authored
 
 NOW = "Now"  # the header says when the logs end
@@ -112,9 +113,10 @@ def _write_state(writer: Writer, state: Text) -> list[Block]:
 
 def _write_support(account: Account) -> Iterator[Block]:
     """Yield what proves the cause or helps to find it: the comparisons, the step table and the quoted lines."""
+    yield from write_comparisons(account)
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault"):
-        from pcmklog.report.narrative.parts.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
+        from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
 
         yield from write_comparison(account.writer.report, waterfall)
     citations = authored.write_citations(account.writer, account.list_citations(), _select_evidence(account))

@@ -25,7 +25,7 @@ DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
 MAX_UNBROKEN = 22  # characters of a name that stays on one line
 LISTED_LINE = Markup(
-    '<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>'
+    '<div class="listed-line">{} <span>{}<span class="listed-time">{}</span> <code>{}</code></span></div>'
 )
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items, tables and their rows that scripts or styles have to find, each with its class."""
@@ -94,10 +94,16 @@ def _format_code(code: Code) -> Markup:
 def _format_listing(listing: Listing) -> Markup:
     """Return lines of the bundle.  Their times are outside the code, because they change with the reader's zone."""
     lines = (
-        LISTED_LINE.format(_format_piece(line.citation), line.time, wording.escape_controls(line.text))
+        LISTED_LINE.format(
+            _format_piece(line.citation), _format_mark(line.mark), line.time, wording.escape_controls(line.text)
+        )
         for line in listing.lines
     )
     return _make_element("div", _join(lines), "listed-lines")
+
+
+def _format_mark(mark: str) -> Markup:
+    return Markup('<b class="listed-mark">{}</b>').format(mark) if mark else Markup("")
 
 
 def is_short_command(code: Code) -> bool:

@@ -114,7 +114,8 @@ def _align_lines(listing: Listing) -> Iterator[str]:
     time_width = max(len(line.time) for line in listing.lines)
     for line in listing.lines:
         time = f"{line.time:{time_width}} " if time_width else ""
-        yield f"{line.citation.text:{place_width}}  {time}{line.text}"
+        mark = f"{line.mark} " if line.mark else ""
+        yield f"{mark}{line.citation.text:{place_width}}  {time}{line.text}"
 
 
 def _write_items(items: Items, level: int) -> Iterator[str]:

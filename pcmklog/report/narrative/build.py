@@ -43,7 +43,7 @@ def add_narratives(postmortem: Postmortem, cases: Mapping[str, IncidentContext])
 def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -> Narrative:
     """Return the account of one incident.  The caller binds its day."""
     title, event = write_title(case)
-    return {
+    narrative: Narrative = {
         "title": title,
         "event": event,
         "impact": write_impact(case),
@@ -73,6 +73,11 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "brief": write_brief(case),
         "violations": case.violations,
     }
+    if case.report.comparison:
+        from pcmklog.report.narrative.comparisons import word_comparisons  # noqa: PLC0415 - an excerpt has none
+
+        narrative["comparisons"] = word_comparisons(case.report, case.report.comparison)
+    return narrative
 
 
 def _measure_longest(case: IncidentContext) -> float | None:

@@ -107,6 +107,34 @@ class Brief(TypedDict):
     first_failure: NotRequired[Prose]  # unless `cause` is about it
 
 
+class ComparedLine(TypedDict):
+    """One of the last lines of what failed, with its time `at`.  It `is_new` if the good run logged nothing similar."""
+
+    line: dict[str, Any]
+    is_new: bool
+
+
+class ComparedValue(TypedDict):
+    """A version, or the quotations of two lines with the same message, in the failed run and in the good run."""
+
+    name: Prose
+    failed: Prose
+    good: Prose
+
+
+class Comparisons(TypedDict):
+    """What the failing program logged, and what differs from the last time that it worked."""
+
+    introduction: Prose  # of the last lines
+    last_lines: list[ComparedLine]
+    columns: list[Prose]  # the names of the failed run and the good run, if there are `values`
+    values: list[ComparedValue]
+    differences: list[Prose]  # units that were still starting, and differences between the nodes
+    changes: list[Prose]  # the most relevant first
+    new_lines: list[dict[str, Any]]  # unusual lines of any program, each with its time `at`
+    remark: Prose  # that some lines are withheld
+
+
 class Narrative(TypedDict):
     """The account of one incident.  A part that is not known is empty."""
 
@@ -138,6 +166,7 @@ class Narrative(TypedDict):
     timeline: list[EventLine]
     final_state: Prose
     brief: NotRequired[Brief]
+    comparisons: NotRequired[Comparisons]  # where the cause is open, or is only the last link
 
 
 class Fencing(TypedDict):

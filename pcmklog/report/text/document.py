@@ -106,7 +106,10 @@ class _Layout:
     def _write_listing(self, listing: Listing, indent: int) -> Iterator[Line]:
         for line in listing.lines:
             text = join_texts([line.citation], plain(line.time), plain(line.text))
-            yield from self._hang(style_text(text, "", has_marks=False), indent)
+            mark = f"{line.mark} " if line.mark else ""
+            first, *others = self._hang(style_text(text, "", has_marks=False), indent + len(mark))
+            yield Line.assemble(" " * indent, (mark, STYLES["strong"]), first[indent + len(mark) :])
+            yield from others
 
     def _write_code(self, code: Code, indent: int) -> Iterator[Line]:
         """Yield code.  Several lines that are not commands get no indent, which would change a here-document."""
@@ -181,7 +184,7 @@ def _are_apart(previous: Block | None, block: Block) -> bool:
         return False
     if isinstance(previous, Section) and isinstance(block, Section) and previous.is_inline and block.is_inline:
         return len(previous.blocks) > 1  # the short answers fit on the first screen without empty lines
-    return not (isinstance(previous, Paragraph) and isinstance(block, Items))
+    return not (isinstance(previous, Paragraph) and isinstance(block, Items | Listing))
 
 
 def _fit_columns(rows: Sequence[Sequence[Line]], main: int, room: int) -> list[int] | None:

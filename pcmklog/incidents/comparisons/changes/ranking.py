@@ -142,10 +142,10 @@ class Rated(NamedTuple):
 def rank_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[RankedChange], int]:
     """Return the most relevant changes, and the number of further ones since the last success."""
     chosen, left_out = choose_changes(candidates, linker, scope)
-    return [*map(_conclude, chosen)], left_out
+    return [*map(conclude_change, chosen)], left_out
 
 
-def _conclude(rated: Rated) -> RankedChange:
+def conclude_change(rated: Rated) -> RankedChange:
     """Return a change with the strength of its link.  The times of two files do not show the same change."""
     change = replace(rated.change, strength=_find_strength(rated))
     return replace(change, other_nodes=()) if change.is_only_file_time else change

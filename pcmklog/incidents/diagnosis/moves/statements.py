@@ -34,6 +34,7 @@ from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
 from pcmklog.incidents.diagnosis.undo.missing import find_missing_name, mention_similar_name
+from pcmklog.incidents.failures.agent_lines import find_agent_name, is_of_agent, read_meaning
 from pcmklog.incidents.failures.fatal_errors import list_fatal_errors
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.ranking import MIN_CAUSE, Telling, find_systemd_stop, find_telling_lines
@@ -51,7 +52,7 @@ from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.parsers.software.facts import list_software
+from pcmklog.parsers.software.facts import find_software, list_software
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.causes import is_service_end
@@ -118,6 +119,9 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
     is_fenced = not (subject.is_operation or finding.daemon)
     claims = tuple(_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines)
+    if subject.is_operation:
+        pairs = zip(claims, lines, strict=True)
+        claims = tuple(replace(claim, is_unknown=not _is_known(telling, subject)) for claim, telling in pairs)
     if not any(one.code.startswith("FEN") for one in case.findings):  # then a fence agent spoke of another incident
         claims = tuple(one for one in claims if one.role != "worse")
     further = WhyFailed(subject, tuple(lines))
@@ -126,10 +130,20 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     if further.has_cause and finding.operation == "start" and subject.is_operation:
         untried = list_untried_values(store, finding.resources[0])
         if any(is_in_any(value, [claims[0].quote]) for value in untried):  # it never worked, so nothing broke it
-            claims = (replace(claims[0], stands_alone=True), *claims[1:])
+            claims = (replace(claims[0], stands_alone=True, is_unknown=False), *claims[1:])
     is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
-    remedies = _advise_on_error(case, subject, lines, is_symptom=is_symptom) if further.has_cause else ()
+    has_known_error = further.has_cause and not any(claim.is_unknown for claim in claims[:1])
+    remedies = _advise_on_error(case, subject, lines, is_symptom=is_symptom) if has_known_error else ()
     return Link(claims, (further,), remedies)
+
+
+def _is_known(telling: Telling, subject: Subject) -> bool:
+    """Return whether a table says what a message means.  Alarming words alone do not show that it is the reason."""
+    message = telling.line.message
+    if telling.is_symptom or classify_reason(message) or TERMINATED.search(message):
+        return True
+    software = subject.software if subject.agent_name else find_software(find_agent_name([telling.line.program]))
+    return read_meaning(software, message, is_of_agent=is_of_agent(telling.line.program)) is not None
 
 
 def _advise_on_error(case: Case, subject: Subject, lines: Sequence[Telling], *, is_symptom: bool) -> tuple[Remedy, ...]:

@@ -1,0 +1,122 @@
+"""Make the comparisons for an incident whose cause is not proven, or is only the last link of a chain."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates
+from pcmklog.incidents.comparisons.changes.value import Failed
+from pcmklog.incidents.comparisons.collect import Leads, find_leads
+from pcmklog.incidents.comparisons.comparison import Comparison
+from pcmklog.incidents.comparisons.focus import Focus
+from pcmklog.incidents.comparisons.last_lines import list_lines_of_lost_node
+from pcmklog.incidents.comparisons.lead import LastLine
+from pcmklog.incidents.comparisons.runs import compare_runs, list_starting_units
+from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.successes import find_last_success, identify_other_fault, list_failures
+from pcmklog.incidents.grades import is_meaning_of_line, is_symptom
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.store import Store
+
+
+def compare_failure(
+    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> Comparison | None:
+    """Return the comparisons for an incident; None if its cause is known from beginning to end."""
+    if report.root.variant in load_graph().deliberate:
+        return None
+    is_open = _has_open_cause(report)
+    if not (is_open or _may_follow_change(report)):
+        return None
+    leads = find_leads(store, report.incident, findings, incidents)
+    if leads is None:
+        return None
+    focus = add_diagnosis(store, leads.focus, report)
+    failed = next(iter(focus.failures), None)
+    success = find_last_success(store, failed, findings) if failed else None
+    comparison = Comparison(at=failed.at if failed else focus.onset, failed=failed, success=success)
+    ranked, triggers = leads.rank_changes(focus), [claim.at for claim in report.trigger if claim.at is not None]
+    if not is_open:
+        linked = [lead for lead in ranked if lead.change and lead.change.strength == "strong"]
+        changes = select_changes(linked, comparison, triggers)
+        return replace(comparison, changes=changes) if changes else None
+    comparison = _add_last_lines(store, comparison, report, leads)
+    comparison = replace(comparison, changes=select_changes(ranked, comparison, triggers))
+    differences, new_lines = select_differences(leads, comparison), select_new_lines(leads, comparison)
+    return replace(comparison, differences=differences, new_lines=new_lines)
+
+
+def _has_open_cause(report: IncidentReport) -> bool:
+    """Return whether a failure has no proven cause, or only an error message as its cause."""
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    if report.grade != "cause" or _list_open_failures(report):
+        return True
+    if not causes:
+        return is_symptom(report.root) and not (report.has_originating_change or report.is_answered)
+    return not report.has_originating_change and all(map(_is_only_error, causes))
+
+
+def _is_only_error(claim: AnyClaim) -> bool:
+    if isinstance(claim, Found):
+        return is_operation(claim.finding)
+    return isinstance(claim, ProgramLogged) or is_meaning_of_line(claim)
+
+
+def _may_follow_change(report: IncidentReport) -> bool:
+    """Return whether the cause is a state, such as a full disk, and the report does not say who brought it about."""
+    states = (ProgramLogged, Concluded, RuleStates, Found)
+    causes = report.select_graded("cause")
+    return not report.has_originating_change and all(isinstance(claim, states) for claim in causes)
+
+
+def _list_open_failures(report: IncidentReport) -> list[Finding]:
+    """Return the failures that an established cause leaves unexplained."""
+    if report.grade != "cause":
+        return []
+    return [report.open_trigger.finding] if report.open_trigger else [*report.open_failures, *report.relapses]
+
+
+def add_diagnosis(store: Store, focus: Focus, report: IncidentReport) -> Focus:
+    """Return the focus with the failure and the errors that the diagnosis found to matter most."""
+    unexplained = _list_open_failures(report)[:1]
+    main = unexplained or [report.prolonging, report.headline.finding, report.root]
+    fallback = identify_other_fault(unexplained[0] if unexplained else report.root)
+    failures = list_failures(store, main, unexplained or report.findings, fallback)
+    if not failures:
+        return focus
+    quotes = [claim.quote for claim in report.cause if isinstance(claim, ProgramLogged)]
+    quotes += (finding.quote for finding in report.findings if finding.quote and finding.severity != "info")
+    return replace(focus, failures=tuple(failures), quotes=tuple(quotes), title=report.root.title)
+
+
+def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport, leads: Leads) -> Comparison:
+    failed = comparison.failed
+    subject = _find_subject(store, report, failed) if failed else None
+    if failed and subject:
+        comparison = compare_runs(store, comparison, subject, leads.relations)
+        own_names = (subject.agent_name.removesuffix(".service"), "pacemaker", "corosync")
+        return replace(comparison, starting_units=tuple(list_starting_units(store, failed, own_names)))
+    # A node that was cut off or fenced went on logging after the failure, so its last lines say nothing about it.
+    ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))
+    if last := next((line for line in ends if line.ts <= comparison.at + AFTER_S), None):
+        return replace(comparison, writer="node", last_lines=tuple(list_lines_of_lost_node(store, last)))
+    return comparison
+
+
+def _find_subject(store: Store, report: IncidentReport, failed: Failed) -> Subject | None:
+    """Return the first failed operation or daemon on the failed node; None if a node or a link failed."""
+    faults = (one for one in report.findings if one.node == failed.node and one.severity != "info")
+    for finding in sorted(faults, key=lambda one: one.at or 0.0):
+        if failed.kind == "operation" and is_operation(finding):
+            is_same = (strip_instance(finding.resources[0]), finding.operation) == (failed.resource, failed.operation)
+        else:
+            is_same = failed.kind == "startup" and bool(finding.daemon) and not is_operation(finding)
+        if is_same:
+            return describe_subject(store, finding)
+    return None

@@ -1,0 +1,152 @@
+"""Choose the good run for a failure, and compare the lines, the versions and the units of the two runs."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.comparisons.changes.needs import Relations
+from pcmklog.incidents.comparisons.changes.value import Failed
+from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion, StartingUnit
+from pcmklog.incidents.comparisons.last_lines import (
+    ROUNDING_S,
+    pair_other_values,
+    read_failed_run,
+    read_run,
+    select_last_lines,
+)
+from pcmklog.incidents.comparisons.lead import load_lead_pattern
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_false_starts
+from pcmklog.incidents.failures.tied_lines import reports_trouble
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.host.actions.packages import read_versions
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
+from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
+from pcmklog.state.host.logs.lines import LogLine
+from pcmklog.state.resources.places import read_service_history
+from pcmklog.store import Store
+
+RUNNING_S = 900.0  # before a failure, in which a running service shows what it usually logs
+UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on its end was lost
+MAX_VALUES, MAX_VERSIONS, MAX_UNITS = 2, 3, 2
+DISTRIBUTION = "distribution"
+PLATFORM = ("pacemaker", "corosync", "resource-agents", "kernel")
+
+
+def compare_runs(store: Store, comparison: Comparison, subject: Subject, relations: Relations) -> Comparison:
+    """Return the comparison with the last lines of a failed operation or daemon, and with what its good run had."""
+    lines = read_failed_run(store, subject)
+    run = _find_good_run(store, subject, comparison)
+    good = _read_good_run(store, subject, run) if run else []
+    if run and not run.operation and not lines:  # a service that hangs or is killed may have been silent for long
+        lines, good = good, []
+    elif run is None or not run.operation:
+        lines = _drop_old_routine(lines, subject)
+    node, at = subject.finding.node or "", subject.until - AFTER_S
+    return replace(
+        comparison,
+        writer="operation" if subject.is_operation else "daemon",
+        last_lines=tuple(select_last_lines(lines, good)),
+        good_run=run,
+        is_marked=bool(good),
+        other_values=tuple(pair_other_values(lines, good)[:MAX_VALUES]) if run and run.operation else (),
+        versions=tuple(_compare_versions(store, node, at, run, relations)) if run and run.operation else (),
+    )
+
+
+def _drop_old_routine(lines: list[LogLine], subject: Subject) -> list[LogLine]:
+    """Return the recent lines of a program that was running, and its earlier errors; all if it logged nothing since."""
+    if all(line.ts < subject.began for line in lines):
+        return lines
+    echoes = load_lead_pattern("echoes")
+    return [
+        one for one in lines if one.ts >= subject.began or (reports_trouble(one) and not echoes.search(one.message))
+    ]
+
+
+def _find_good_run(store: Store, subject: Subject, comparison: Comparison) -> GoodRun | None:
+    if not subject.is_operation:
+        return _find_good_startup(store, subject)
+    if subject.finding.operation == "monitor":
+        return _find_running_time(subject, comparison)
+    resource, operation = strip_instance(subject.finding.resources[0]), subject.finding.operation
+    results = read_service_history(store).list_successes(resource, operation)
+    good = [row for row in results if row.event not in find_false_starts(store)]
+    # If the logs have no earlier success, the first later one shows just as well what a good run logs.
+    for row in sorted(good, key=lambda row: (row.ts > subject.began + ROUNDING_S, abs(row.ts - subject.began))):
+        if (began := find_beginning(store, resource, operation, row.node, row.ts)) is not None:
+            return GoodRun(row.node, began, row.ts, operation)
+    return None
+
+
+def _find_running_time(subject: Subject, comparison: Comparison) -> GoodRun | None:
+    """Return the time in which a service ran before the lines that count as those of its failed monitor."""
+    node, success = subject.finding.node or "", comparison.success
+    started = success.at if success and success.node == node else subject.since - RUNNING_S
+    began = max(started - ROUNDING_S, subject.since - RUNNING_S)
+    return GoodRun(node, began, subject.since, "") if started < subject.since else None
+
+
+def _find_good_startup(store: Store, subject: Subject) -> GoodRun | None:
+    """Return the last complete startup before a daemon failed to start, or the time in which the daemon ran."""
+    node, at = subject.finding.node or "", subject.until - AFTER_S
+    startups = [row for row in store.table("sequence") if row.kind == "startup" and row.began is not None]
+    own = [row for row in startups if row.node == node and row.began <= at + ROUNDING_S]
+    if not own or max(own, key=lambda row: row.began).outcome == "complete":
+        return GoodRun(node, subject.since - RUNNING_S, subject.since, "")
+    complete = [row for row in startups if row.outcome == "complete" and row.ended is not None]
+    best = min(complete, key=lambda row: (row.began > at, row.node != node, abs(row.began - at)), default=None)
+    return GoodRun(best.node, best.began, best.ended, "startup") if best else None
+
+
+def _read_good_run(store: Store, subject: Subject, run: GoodRun) -> list[LogLine]:
+    if not run.operation:
+        return [line for line in read_run(store, subject, run.node, run.began, run.ended) if line.ts < run.ended]
+    # A line with whole seconds can precede the request.  An exact one that does so belongs to the operation before.
+    lines = read_run(store, subject, run.node, run.began - ROUNDING_S, run.ended + ROUNDING_S)
+    return [line for line in lines if run.node != subject.finding.node or not subject.began <= line.ts <= subject.until]
+
+
+def _compare_versions(store: Store, node: str, at: float, run: GoodRun, relations: Relations) -> list[OtherVersion]:
+    """Return the versions that differ: the distribution, the packages of what failed, and the cluster software."""
+    failed, good = read_versions(store, node, at), read_versions(store, run.node, run.ended)
+    differing = [name for name in sorted(failed.keys() & good.keys()) if failed[name].text != good[name].text]
+    own = [name for name in differing if any(tie.kind in ("failed", "error") for tie in relations.find(name))]
+    # With another distribution every package differs, so one version of the cluster software is enough.
+    ranked = [DISTRIBUTION, *own, *PLATFORM[:1]] if DISTRIBUTION in differing else [*own, *PLATFORM]
+    names = [name for name in dict.fromkeys(ranked) if name in differing][:MAX_VERSIONS]
+    return [_make_version(name, failed[name].text, good[name].text) for name in names]
+
+
+def _make_version(name: str, failed: str, good: str) -> OtherVersion:
+    """Return two versions, with the builds of the distribution only if the versions are otherwise the same."""
+    upstream = failed.partition("-")[0], good.partition("-")[0]
+    if name == DISTRIBUTION or upstream[0] == upstream[1]:
+        return OtherVersion(name, failed, good)
+    return OtherVersion(name, *upstream)
+
+
+def list_starting_units(store: Store, failed: Failed, own_names: Sequence[str]) -> list[StartingUnit]:
+    """Return the units that systemd had begun to start before a failure, and had not finished starting."""
+    since, until = failed.at - UNIT_START_S, failed.at + UNIT_START_S
+    for boot in list_boot_spans(store, failed.node):
+        if boot.began <= failed.at:
+            since = max(since, boot.began - ROUNDING_S)
+        else:
+            until = min(until, boot.began)
+    steps = [step for step in read_unit_changes(store, failed.node, since, until) if not _is_own(step, own_names)]
+    return [*_pair_unit_steps(steps, failed.at)][:MAX_UNITS]
+
+
+def _is_own(step: UnitChange, own_names: Sequence[str]) -> bool:
+    """Return whether a unit belongs to the operating system, to the cluster, or to the resource itself."""
+    is_of_cluster = CONTROLLED.search(step.description) is not None
+    return step.is_base_system or is_of_cluster or step.name.removesuffix(".service") in own_names
+
+
+def _pair_unit_steps(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
+    last = {step.name: step for step in steps if step.ts <= at}
+    for name, start in last.items():
+        end = next((step for step in steps if step.name == name and step.ts > at), None)
+        # Without a later line, the unit may have started long ago in a gap of the log.
+        if start.action == "starting" and end is not None and end.action != "starting":
+            finished = end.ts if end.action in ("started", "finished", "deactivated") else None
+            yield StartingUnit(name, start.node, start.ts, finished, start.proof)

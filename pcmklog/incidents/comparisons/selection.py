@@ -1,0 +1,139 @@
+"""Take the first entries of the lists of `pcmklog evidence` for the comparisons, without routine and mere effects."""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from pcmklog.incidents.comparisons.collect import Leads
+from pcmklog.incidents.comparisons.comparison import Comparison
+from pcmklog.incidents.comparisons.last_lines import only_repeats_result
+from pcmklog.incidents.comparisons.lead import Lead, NewLine, UnitsChanged, load_lead_pattern
+from pcmklog.incidents.comparisons.similarity import list_message_words
+from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
+from pcmklog.incidents.failures.subjects import AFTER_S, JUST_BEFORE_S
+from pcmklog.incidents.failures.successes import FENCING
+from pcmklog.state.config.changes import Change
+from pcmklog.state.host.logs.lines import LogLine
+
+MAX_CHANGES, MAX_DIFFERENCES, MAX_NEW_LINES = 3, 2, 3
+LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0  # points
+SAME_SECOND_S = 1.0
+TYPING_S = 15.0  # from a command to its change of the CIB
+NEAR_BEFORE_S, NEAR_AFTER_S = 60.0, 30.0  # around a failure, in which a line needs no name in common with the failure
+BACKGROUND_S = 120.0  # before or after an incident; a message that is logged then too does not depend on the incident
+
+
+def select_changes(ranked: Sequence[Lead], comparison: Comparison, triggers: Sequence[float]) -> tuple[Lead, ...]:
+    """Return the first changes before the failure.  The report already states the commands at the `triggers`."""
+    earlier = (lead for lead in ranked if lead.score >= LEAST_CHANGE and _precedes_failure(lead, comparison))
+    possible = (lead for lead in earlier if _may_matter(lead, comparison) and not _is_trigger(lead, triggers))
+    first = [*islice(possible, MAX_CHANGES)]
+    has_difference = bool(comparison.other_values or comparison.versions or comparison.starting_units)
+    if has_difference or any(lead.change and lead.change.strength == "strong" for lead in first):
+        # Changes that are merely recent would bury what is known to differ.
+        first[1:] = [lead for lead in first[1:] if lead.change and lead.change.link.kind != "none"]
+    return tuple(first)
+
+
+def _precedes_failure(lead: Lead, comparison: Comparison) -> bool:
+    if lead.at is None:
+        return True
+    if isinstance(lead.subject, UnitsChanged) and not (lead.change and lead.change.is_linked):
+        return lead.at < comparison.at - SAME_SECOND_S  # in that second, the recovery already stops units
+    return lead.at <= comparison.at + SAME_SECOND_S
+
+
+def _is_trigger(lead: Lead, triggers: Sequence[float]) -> bool:
+    delay_s = TYPING_S if isinstance(lead.subject, Change) else 0.0
+    return lead.at is not None and any(0.0 <= lead.at - at <= delay_s for at in triggers)
+
+
+def _may_matter(lead: Lead, comparison: Comparison) -> bool:
+    """Return whether a change is more than routine, and whether no later success has shown it to be harmless."""
+    change, subject = lead.change, lead.subject
+    if change is None:
+        return False
+    if isinstance(subject, Change):
+        return _may_cib_change_matter(subject, comparison, has_strong_link=change.strength == "strong")
+    if isinstance(subject, UnitsChanged) and subject.action == "failed" and lead.relations:
+        return lead.relations[0].kind != "failed"  # that is the failure itself
+    return change.link.kind != "none" or not (change.is_before_success or lead.is_routine)
+
+
+def _may_cib_change_matter(update: Change, comparison: Comparison, *, has_strong_link: bool) -> bool:
+    if update.created or update.is_of_agent:
+        return has_strong_link
+    failed = comparison.failed
+    if failed and failed.kind == "operation" and failed.operation in ("start", "promote") and comparison.last_lines:
+        # Constraints, standby mode and meta attributes decide where an operation runs, but not whether it succeeds.
+        return any(value.kind in ("parameter", "operation") for value in update.values)
+    return True
+
+
+def select_differences(leads: Leads, comparison: Comparison) -> tuple[Lead, ...]:
+    """Return the first differences between the nodes that share a name with the failure.  Nodes differ in much else."""
+    versions = {version.name for version in comparison.versions}
+    related = (lead for lead in leads.differs if any(relation.kind != "word" for relation in lead.relations))
+    further = (lead for lead in related if getattr(lead.subject, "name", "") not in versions)
+    return tuple(islice((lead for lead in further if lead.score >= LEAST_DIFFERENCE), MAX_DIFFERENCES))
+
+
+def select_new_lines(leads: Leads, comparison: Comparison) -> tuple[LogLine, ...]:
+    """Return the first unusual lines that the other comparisons do not show, in order of time."""
+    return tuple(sorted(islice(_list_new_lines(leads, comparison), MAX_NEW_LINES), key=lambda line: line.ts))
+
+
+def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
+    shown = {list_message_words(one.line.message) for one in comparison.last_lines}
+    changes = {lead.proof for lead in comparison.changes}
+    for lead in leads.new:
+        if not isinstance(lead.subject, NewLine) or lead.is_routine or lead.score < LEAST_NEW_LINE:
+            continue
+        line = lead.subject.line
+        if line.proof in changes or list_message_words(line.message) in shown or _is_effect(line, comparison):
+            continue
+        if _is_of_failure(lead, line, comparison) if lead.relations else _coincides(line, leads, comparison):
+            yield line
+
+
+def _is_effect(line: LogLine, comparison: Comparison) -> bool:
+    """Return whether a line only repeats the failure, or belongs to the cluster's reaction."""
+    if only_repeats_result(line) or load_lead_pattern("echoes").search(f"{line.program}: {line.message}"):
+        return True
+    if not is_of_cluster(line):
+        return False
+    failed = comparison.failed
+    if failed and failed.kind == "operation":
+        return failed.operation != FENCING
+    if failed and failed.kind == "startup" and comparison.last_lines:  # the other daemons lose their connections
+        return line.ts > comparison.at - SAME_SECOND_S
+    return line.ts > comparison.at + SAME_SECOND_S
+
+
+def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
+    """Return whether a line that shares a name with the failure adds to it, rather than being of an earlier run."""
+    failed, success = comparison.failed, comparison.success
+    is_own = any(relation.kind == "failed" for relation in lead.relations)
+    if AGENT.fullmatch(line.program):
+        if line.ts < comparison.at - JUST_BEFORE_S:  # agents report many errors in probes that go well
+            return False
+        is_in_run = failed is not None and line.node == failed.node and line.ts <= comparison.at + AFTER_S
+        return not (is_own and is_in_run and comparison.last_lines)
+    if failed and failed.kind == "operation" and line.node != failed.node:
+        return isinstance(lead.subject, NewLine) and lead.subject.is_trouble
+    return not (success and success.node == line.node and line.ts < success.at)
+
+
+def _coincides(line: LogLine, leads: Leads, comparison: Comparison) -> bool:
+    """Return whether a line that shares no name with the failure was logged only at that time, and on its nodes."""
+    focus = leads.focus
+    if not -NEAR_BEFORE_S <= line.ts - comparison.at <= NEAR_AFTER_S:
+        return False
+    if line.program == "kernel" or is_of_cluster(line):
+        return True
+    histories = leads.find_histories(line)
+    is_on_several_nodes = len({history.node for history in histories}) > 1
+    is_earlier = any(history.first_ts < comparison.at - BACKGROUND_S for history in histories)
+    is_later = any(history.last_ts > focus.until + BACKGROUND_S for history in histories)
+    if comparison.failed and comparison.failed.kind == "operation" and line.node != comparison.failed.node:
+        return False
+    return not (is_on_several_nodes or is_earlier or is_later)
