@@ -108,7 +108,7 @@ def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: 
 
 
 def _write_answer(account: Account) -> Iterator[Block]:
-    yield from answer.write_cause(account, quotes_proof=not facts.is_excerpt(account.writer.report))
+    yield from answer.write_cause(account, quotes_proof=True)
     yield from answer.write_impact(account)
 
 
@@ -120,8 +120,7 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
     yield from answer.write_attribution(account)
     yield from authored.write_statements(writer)
     # A possible cause can be the best answer that there is, and then it belongs on the first screen.
-    is_open = not account.is_established or facts.is_excerpt(writer.report)
-    has_early_doubts = is_open and bool(account.narrative["possible_causes"])
+    has_early_doubts = not account.is_established and bool(account.narrative["possible_causes"])
     yield from proof.write_doubts(account) if has_early_doubts else ()
     yield from _write_proof(account, has_timeline=not details)
     yield from excerpt.write_account(writer)
@@ -137,12 +136,12 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
 def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
     """Yield the timeline, the evidence, and the comparison of a failed startup or shutdown with a good one."""
     writer = account.writer
-    if has_timeline and "paste" not in writer.postmortem:  # the lines of an excerpt are explained one by one
+    if has_timeline and not excerpt.is_pasted(writer):  # the lines of an excerpt are explained one by one
         yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
     waterfall = account.incident.get("waterfall")
-    if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
+    if waterfall and waterfall.get("is_first_fault"):
         from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
 
         yield from write_comparison(writer.report, waterfall)
@@ -151,9 +150,7 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
 def _write_related(account: Account, *, details: bool) -> list[Block]:
     if excerpt.has_account(account.writer) and not details:
         return short_input.write_related(account)
-    if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
-        return []
-    return proof.write_related(account, account.incident["related"])
+    return proof.write_related(account, account.incident["related"]) if details else []
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:

@@ -78,9 +78,10 @@ def test_a_typed_command_has_the_same_meaning_as_a_logged_one(typed, meaning):
         ("[TOTEM ] A new membership (1.9c) was formed. Members", "No node joined or left"),
         ("Ignoring recorded node status for 'elm' because no longer in configuration", "`nodes` section"),
         ("Result of start operation for till on oak: Not configured", "every node"),
+        ("dnf[70]: Upgraded: tilld-2.4-1.el9.x86_64", "maintenance mode"),
     ],
 )
-def test_a_second_sign_of_trouble_has_its_own_meaning(message, words):
+def test_a_line_that_no_finding_cites_has_its_own_meaning(message, words):
     assert words in describe_line("", message)
 
 
@@ -88,8 +89,10 @@ def test_the_exit_status_of_a_signal_begins_a_sentence():
     assert describe_numbers(["tilld exited with code 137"]).startswith("Exit status 137 means")
 
 
-@pytest.mark.parametrize(("process", "is_named"), [("fsidd", True), ("sqlite3", False)])
-def test_fsidd_is_named_only_if_the_input_shows_its_open_file(process, is_named):
+@pytest.mark.parametrize(
+    ("process", "problem"), [("fsidd", "nfsserver-leaves-fsidd-running"), ("sqlite3", "nfsserver-info-directory-busy")]
+)
+def test_the_output_of_lsof_settles_which_process_holds_the_directory(process, problem):
     texts = UNMOUNT_FAILED, f"{process} 880 root 3u REG 8,17 20480 131 /var/lib/nfs/reexpdb.sqlite3"
     matches = match_problems([Record(text, Line(0, at)) for at, text in enumerate(texts)], NoSetup())
-    assert ("nfsserver-leaves-fsidd-running" in [match.problem.id for match in matches]) == is_named
+    assert [(match.problem.id, bool(match.confirmation)) for match in matches] == [(problem, True)]
