@@ -251,8 +251,7 @@ class Assessment:
         self.is_linked = self.root is self.headline or self.root in self.ancestors
         # A conclusion about the same line, change or standing condition says more than the finding.
         conclusions = [claim for claim in self.causes if goes_deeper(claim)]
-        restating = (*conclusions, *(one for one in diagnosis.claims if one.family == "FailedInShutdown"))
-        is_shared = any(set(claim.evidence) & set(self.root.evidence) for claim in restating)
+        is_shared = any(set(claim.evidence) & set(self.root.evidence) for claim in conclusions)
         is_change = any(isinstance(claim, ParameterChanged) for claim in conclusions) and causes.is_setting(self.root)
         is_standing = diagnosis.is_trigger and self._is_root_older_than_outages()
         is_shared |= causes.is_setting(self.root) and any(

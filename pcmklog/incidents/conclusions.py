@@ -35,12 +35,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return _describe_wait(claim)
         case concluded.UnitStoppedFirst():
             stopped = "Pacemaker" if claim.daemon else claim.resource
-            order = f"during the shutdown systemd stopped {claim.unit} at {at}, before {stopped} had stopped"
-            return order + _describe_good_orders(claim.good_orders, "shutdown")
+            return f"during the shutdown systemd stopped {claim.unit} at {at}, before {stopped} had stopped"
         case concluded.UnitStartedLate():
             values = {"unit": claim.unit, "resource": claim.resource, "at": at}
-            order = fill_entry(concluded.name_entry(claim), "text", values)
-            return order + _describe_good_orders(claim.good_orders, "boot")
+            return fill_entry(concluded.name_entry(claim), "text", values)
         case concluded.FileDiffers():
             return _describe_file(claim, at, on)
         case concluded.ParameterChanged():
@@ -87,11 +85,6 @@ def _format_place(claim: Claim) -> str:
 
 def _format_time(at: float | None) -> str:
     return "" if at is None else clock(at)
-
-
-def _describe_good_orders(count: int, phase: str) -> str:
-    good = f"{count} {phase}s" if count > 1 else f"a {phase}"
-    return f". In {good} that went well, the order was reversed" if count else ""
 
 
 def _describe_file(claim: concluded.FileDiffers, at: str, on: str) -> str:

@@ -101,8 +101,8 @@ def test_the_move_for_an_earlier_reboot_is_no_impact_of_the_next():
 
 
 def test_a_boot_is_compared_with_one_that_logged_the_late_unit():
-    waterfall = sample_report(SAMPLES / "ordering/late-address.tar.xz")["postmortem"]["incidents"][0]["waterfall"]
-    assert "start of cluster-link.service" in [step["step"] for step in waterfall["good"]["steps"]]
+    waterfall = sample_report(SAMPLES / "ordering/late-database.tar.xz")["postmortem"]["incidents"][0]["waterfall"]
+    assert "start of mariadb.service" in [step["step"] for step in waterfall["good"]["steps"]]
 
 
 def test_notes_that_find_no_cause_either_keep_the_headline(tmp_path, read_once):
@@ -128,9 +128,8 @@ def test_a_clock_that_is_a_millisecond_ahead_moves_no_line_into_the_second_befor
     assert "out of the cluster from 10:39:26 to" in write_postmortem("ordering/late-address.tar.xz")
 
 
-@pytest.mark.parametrize("sample", ["late-address", "late-database"])
-def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order(sample):
-    assert "may already be fixed, because a later boot" in write_postmortem(f"ordering/{sample}.tar.xz")
+def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order():
+    assert "may already be fixed, because a later boot" in write_postmortem("ordering/late-database.tar.xz")
 
 
 @pytest.mark.parametrize("is_enabled", [True, False])

@@ -113,7 +113,7 @@ class RecoveryWaited(Claim):
 
 
 class UnitOutOfOrder(Claim):
-    """A resource lacked a unit.  In `good_orders` other boots or shutdowns it had that, and all went well.
+    """A resource lacked a unit.
 
     The unit provides a `thing` such as a path, or a `service` such as name resolution.  If neither its file nor its
     messages show that, it is `inferred_from` something else.  `daemon` is set if the resource is one of the cluster's.
@@ -127,7 +127,6 @@ class UnitOutOfOrder(Claim):
     inferred_from: str = ""
     has_file: bool = False
     line_times: tuple[tuple[int | Line, float], ...] = ()  # of those lines of the evidence that come from logs
-    good_orders: int = 0
     was_in_order_later: bool = False
 
 
@@ -137,9 +136,9 @@ class UnitStoppedFirst(UnitOutOfOrder):
     seconds: float | None = None  # after which Corosync logged that its link was down
 
 
-Lateness = Literal["late", "unready", "probably unready", "dropped", "not started"]
-"""A unit finished starting after a failure; systemd called it started before it was ready, which its messages show or
-do not show; systemd deleted its job to break an ordering cycle; or the boot did not start it at all."""
+Lateness = Literal["late", "unready", "dropped", "not started"]
+"""A unit finished starting after a failure; systemd called it started before it was ready, as its messages show;
+systemd deleted its job to break an ordering cycle; or the boot did not start it at all."""
 
 
 class UnitStartedLate(UnitOutOfOrder):

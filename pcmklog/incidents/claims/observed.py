@@ -15,8 +15,6 @@ if TYPE_CHECKING:
     from pcmklog.state.resources.tables import Outage
     from pcmklog.state.resources.transitions import Move
 
-CONSUMER_STARTED = "ConsumerStarted"  # the entry for a unit that may have used up a limit
-
 
 # ---------------------------------------------------------------------- what rules report
 

@@ -26,7 +26,6 @@ from pcmklog.rules.advice.arguments import is_valid
 
 MAX_SUSPECTS, MAX_OPEN_FAILURES = 3, 2
 UNCERTAIN_TIMES = ("typed then", "undated")  # grounds of a cause
-UNIT_DEPENDENCIES = {"stopped-with-unit": "unit", "started-by-unit": "other"}  # with the value of the dependent unit
 SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
 
 
@@ -58,12 +57,6 @@ def _describe_inferred_unit(cause: AnyClaim) -> Iterator[Prose]:
         lack: Prose = [] if cause.has_file else ["The bundle does not contain the unit file."]
         inference = say(f"That `<unit>` provides {provided} is inferred from <basis> and from the timing", values)
         yield join_sentences([lack, inference, _name_confirmation(cause.unit)])
-    elif (
-        isinstance(cause, concluded.Concluded) and cause.kind in UNIT_DEPENDENCIES and not cause.get_value("directive")
-    ):
-        dependent = cause.get_value(UNIT_DEPENDENCIES[cause.kind])
-        inference = say("The dependency of `<unit>` is inferred from the order of systemd's messages", unit=dependent)
-        yield join_sentences([inference, _name_confirmation(dependent)])
 
 
 def _name_confirmation(unit: str) -> Prose:
@@ -101,17 +94,13 @@ def list_possible_causes(case: IncidentContext) -> list[Prose]:
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
     suspects = [claim for claim in report.select_graded("suspect") if claim.family != concluded.NOT_RULED_OUT]
     if case.cause is not None and not is_partly_open:
-        suspects = [claim for claim in suspects if _goes_behind_cause(claim)]
+        # A late unit can explain why the thing that the cause mentions was missing.
+        suspects = [claim for claim in suspects if isinstance(claim, concluded.UnitOutOfOrder)]
     sentences = []
     for claim in list_suspects([claim for claim in suspects if not _is_only_near(claim)]):
         sentence = word_suspect(claim, report.find_line(claim))
         sentences.append(settle(case, Statement(sentence, list_quotations(sentence, claim.evidence))))
     return drop_repeats(sentences)
-
-
-def _goes_behind_cause(claim: AnyClaim) -> bool:
-    """Return whether a suspect says who used up a limit, or why something that an error names was missing."""
-    return claim.family == observed.CONSUMER_STARTED or isinstance(claim, concluded.UnitOutOfOrder)
 
 
 def _is_only_near(claim: AnyClaim) -> bool:

@@ -10,9 +10,7 @@ pytestmark = pytest.mark.slow
 SAMPLES = ROOT / "sample_logs/ordering"
 FAULTS = {
     "late-database": ("cause", "mariadb.service", "resource-agents-deps.target.d"),
-    "late-address": ("cause", "cluster-link.service", "corosync.service.d"),
     "mount-gone": ("cause", "srv-spool.mount", "resource-agents-deps.target.d"),
-    "stop-hangs": ("cause", "haproxy.service", "resource-agents-deps.target.d"),  # by its two good shutdowns
 }
 
 
@@ -24,6 +22,12 @@ def test_the_only_incident_names_the_unit_and_its_drop_in(name):
     orders = [one for one in statements if "too late for" in one["text"] or "during the shutdown" in one["text"]]
     assert [(one["role"], unit in one["text"]) for one in orders] == [(role, True)]
     assert f"/etc/systemd/system/{folder}/{unit}.conf" in incident["diagnosis"]["fix"]
+
+
+@pytest.mark.parametrize(("name", "unit"), [("late-address", "cluster-link"), ("stop-hangs", "haproxy")])
+def test_the_order_of_events_alone_blames_no_unit(name, unit):
+    (incident,) = sample_report(SAMPLES / f"{name}.tar.xz")["incidents"]
+    assert not any(unit in statement["text"] for statement in incident["diagnosis"]["statements"])
 
 
 @pytest.mark.parametrize("name", ["healthy-by-luck", "healthy-common-reboots"])

@@ -62,8 +62,9 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     entry = _find_hosts_entry(store, node, new.address)
     if entry and not new.is_loopback and _is_known_to_peers(store, node, entry):  # it was renumbered on purpose
         return None
-    strength = Strength.FITS if entry or new.is_loopback else Strength.MAY_BREAK
-    ruling = judge_condition(Condition(strength, [node], new.ts), describe_lone_start(store, node, new.ts))
+    if not (entry or new.is_loopback):  # nothing shows that the peers expect another address
+        return None
+    ruling = judge_condition(Condition(Strength.FITS, [node], new.ts), describe_lone_start(store, node, new.ts))
     support = cite("inferred", new.proof, new.ts, node)
     own = find_own_entry(store, node)
     before = old.address if old else None

@@ -1,6 +1,7 @@
 """What did the boot change?  Find a change that was never saved, or a saved one that took effect only then.
 
-It serves a Corosync that stays alone beside running peers, and whatever has not worked on its node since.
+The failure is a Corosync that stays isolated from its running peers, or a service that has not worked since the boot.
+A change counts only if its content explains that failure.
 """
 
 import re
@@ -49,7 +50,7 @@ from pcmklog.words import listing
 DEFAULT_PORT = 5405
 FIREWALLD_SERVICE = "high-availability"
 PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
-NETWORK_KINDS = ("address", "route", "mtu")
+NETWORK_KINDS = ("address", "route")
 NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
 
 # ---------------------------------------------------------------------- a node that does not join
@@ -70,25 +71,21 @@ def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect
     reboot = find_reboot(store, node, find_last_membership(store, node, isolation.since), isolation.since)
     harm = describe_lone_start(store, node, isolation.since, isolation.peers)
     suspects = [*_list_lost_changes(store, harm, reboot, ports, values)] if reboot else []
-    suspects += (*_list_files(store, harm, reboot, ports, values), *_list_lost_address(store, harm, isolation))
-    suspects = [suspect for suspect in suspects if suspect.ruling.role]
-    support = cite("inferred", isolation.event, isolation.since, node)
-    if best := max(suspects, key=lambda suspect: suspect.ruling.role == "cause", default=None):
-        yield best
+    suspects += _list_firewall_files(store, harm, reboot, ports, values) if reboot else ()
+    suspects += _list_lost_address(store, harm, isolation)
+    cause = next((suspect for suspect in suspects if suspect.ruling.role == "cause"), None)
+    if cause:
+        yield cause
+    elif any((fault.node, fault.variant) == (node, "isolated-start") for fault in case.findings):
+        return  # the same Corosync joined later, so its key and its file are right
     else:
-        enabled = find_enabled_firewall(store, reboot) if reboot else None
-        if not enabled and any((fault.node, fault.variant) == (node, "isolated-start") for fault in case.findings):
-            return  # the same Corosync joined later, so its key and its file are right
-        yield Suspect(
-            POSSIBLE, [], [make_remedy("check-isolation", node, values)], commands=[enabled] if enabled else ()
-        )
-    is_explained = best is not None and best.ruling.role == "cause"
-    yield Suspect(PROVEN if is_explained else NOTED, [CutOff(peers=isolation.peers, **support)])
+        yield Suspect(POSSIBLE, [], [make_remedy("check-isolation", node, values)])
+    support = cite("inferred", isolation.event, isolation.since, node)
+    yield Suspect(PROVEN if cause else NOTED, [CutOff(peers=isolation.peers, **support)])
 
 
-def _judge_since_boot(harm: Harm, reboot: Reboot | None, *, fits: bool, until: float = inf) -> Ruling:
-    strength = Strength.FITS if fits else Strength.MAY_BREAK
-    return judge_condition(Condition(strength, harm.nodes, reboot.at if reboot else None, until), harm)
+def _judge_since_boot(harm: Harm, reboot: Reboot | None, until: float = inf) -> Ruling:
+    return judge_condition(Condition(Strength.FITS, harm.nodes, reboot.at if reboot else None, until), harm)
 
 
 def _list_lost_address(store: Store, harm: Harm, isolation: Isolation) -> Iterator[Suspect]:
@@ -108,18 +105,15 @@ def _list_lost_address(store: Store, harm: Harm, isolation: Isolation) -> Iterat
         ((one, new) for one in commands if (new := find_new_address(one.subject, ring.address))), (None, "")
     )
     named = _find_renamed_address(store, node, inventory.hosts or ())
-    if not (listed or edit or named):
+    if not (listed or (named and named == new)):
         return
     support = cite("inferred", ring.proof, ring.ts, node)
     claim = conclude("RingAddressGone", support, address=ring.address, new=new or named)
     files = _list_network_files(edit.subject) if edit else []
     values = {"node": node, "old": ring.address, "new": new or named or "its present address"}
     values |= {"key": f"ring{ring.link or 0}_addr", "place": listing(files) or "its network configuration"}
-    ruling, remedy = (
-        _judge_since_boot(harm, None, fits=bool(listed) or named == new),
-        make_remedy("align-ring-address", node, values),
-    )
-    yield Suspect(ruling, [claim], [remedy], commands=[edit] if edit else ())
+    remedy = make_remedy("align-ring-address", node, values)
+    yield Suspect(_judge_since_boot(harm, None), [claim], [remedy], commands=[edit] if edit else ())
 
 
 def find_new_address(command: str, old: str) -> str:
@@ -156,48 +150,43 @@ def _list_lost_changes(
         kind, target = change.setting.kind, change.target
         covers = any(is_in_network(address, target) for address in addresses)
         if change.setting.filters:
-            is_tied = kind == "firewall-off" or covers or names_port(target, ports)
-            if is_tied or not target:
-                is_loaded = is_tied and (bool(change.file) or _has_loaded_firewall(store, reboot))
-                ruling = _judge_since_boot(harm, reboot, fits=is_loaded, until=change.repeated)
-                yield _suspect_change(store, change, reboot, reboot.node, values, ruling)
-        elif kind in NETWORK_KINDS and (covers or kind == "mtu" or target == "default"):
-            ruling = _judge_since_boot(harm, reboot, fits=covers, until=change.repeated)
+            has_admitted = kind == "firewall-off" or covers or names_port(target, ports)
+            is_needed = has_admitted and (bool(change.file) or _has_loaded_firewall(store, reboot))
+        else:
+            is_needed = kind in NETWORK_KINDS and covers
+        if is_needed:
+            ruling = _judge_since_boot(harm, reboot, change.repeated)
             yield _suspect_change(store, change, reboot, reboot.node, values, ruling)
 
 
-def _list_files(
-    store: Store, harm: Harm, reboot: Reboot | None, ports: Collection[int], values: dict[str, str]
+def _list_firewall_files(
+    store: Store, harm: Harm, reboot: Reboot, ports: Collection[int], values: dict[str, str]
 ) -> Iterator[Suspect]:
-    """Yield the firewall's files that lack the port which the peers' have, and the files that were edited before."""
-    node = harm.nodes[0]
-    for setting in (one for one in load_settings() if one.filters or one.kind == "address"):
-        edits = list_edits(store, reboot, setting)[-1:] if reboot else []
-        files = read_etc_files(store, node, setting.is_saved_in) if setting.filters else {}
+    """Yield the firewall's files that the boot loaded, and that do not admit Corosync's ports."""
+    node = reboot.node
+    for setting in (one for one in load_settings() if one.filters):
+        edits = list_edits(store, reboot, setting)[-1:]
+        files = read_etc_files(store, node, setting.is_saved_in)
         texts = [line.text for lines in files.values() for line in lines]
         if any(names_port(text, ports) for text in texts):
             continue
         lacking = ((path, line) for path, line in _list_peer_lines(store, node) if path in files)
         peer = next(((path, line) for path, line in lacking if names_port(line.text, ports)), None)
-        is_loaded = reboot is not None and setting.filters and _has_loaded_firewall(store, reboot)
         shuts_out = bool(peer) or any(map(DROPS.search, texts))
-        ruling = _judge_since_boot(
-            harm, reboot, fits=bool(edits or is_loaded) if shuts_out else bool(edits) and is_loaded
-        )
+        if not (shuts_out and (edits or _has_loaded_firewall(store, reboot))):
+            continue
         claims: list[AnyClaim] = [
             conclude(
                 "LoadedAtBoot", cite("inferred", edit.activity.proof, edit.ts, node), path=edit.target, booted=reboot.at
             )
             for edit in edits
-            if reboot
         ]
         for path, line in [peer] if peer else ():
             support = cite("inferred", line.proof, None, node)
             claims.append(FileDiffers(path=path, quote=line.text, peer=line.node, is_missing=True, **support))
         if claims:
-            entry = "open-ports-in-file" if setting.filters else "review-network-file"
-            remedy = make_remedy(entry, node, values | {"path": peer[0] if peer else edits[0].target})
-            yield Suspect(ruling, claims, [remedy], commands=[edit.activity for edit in edits])
+            remedy = make_remedy("open-ports-in-file", node, values | {"path": peer[0] if peer else edits[0].target})
+            yield Suspect(_judge_since_boot(harm, reboot), claims, [remedy], commands=[edit.activity for edit in edits])
 
 
 def names_port(text: str, ports: Collection[int]) -> bool:
@@ -226,30 +215,26 @@ def _list_peer_lines(store: Store, node: str) -> list[tuple[str, FileLine]]:
 
 
 def list_undone_by_boot(failure: Failure) -> Iterator[Suspect]:
-    """Yield the lost change that the errors fit best."""
+    """Yield the lost change that explains an error of the failure."""
     if not failure.name or failure.node is None:
         return
-    store, node, found = failure.store, failure.node, []
+    store, node = failure.store, failure.node
     reboot = find_reboot(store, node, max(failure.list_starts(node), default=-inf), failure.at)
-    for change in list_lost_changes(store, reboot) if reboot else ():
-        if reboot and (strength := rate_loss(change, failure.errors)) and not _is_managed(failure.case, change):
-            loss = Condition(strength, [node], reboot.at, change.repeated, is_named=strength is Strength.FITS)
-            ruling = judge_condition(loss, failure.outline)
-            found.append(_suspect_change(store, change, reboot, failure.finding, {"node": node}, ruling))
-    yield from sorted((one for one in found if one.ruling.role), key=lambda one: one.ruling.role != "cause")[:1]
+    if reboot is None:
+        return
+    for change in list_lost_changes(store, reboot):
+        if explains_error(change, failure.errors) and not _is_managed(failure.case, change):
+            loss = Condition(Strength.FITS, [node], reboot.at, change.repeated, is_named=True)
+            if (ruling := judge_condition(loss, failure.outline)).role:
+                yield _suspect_change(store, change, reboot, failure.finding, {"node": node}, ruling)
+                return
 
 
-def rate_loss(change: LostChange, errors: Sequence[str]) -> Strength:
-    """Return that a loss fits if an error is of the kind that it leads to and names its target; it may, for one."""
+def explains_error(change: LostChange, errors: Sequence[str]) -> bool:
+    """Return whether an error is of the kind that the loss of a change leads to, and identifies its target."""
     setting = change.setting
-    fitting = [error for error in errors if setting.errors and re.search(setting.errors, error, re.IGNORECASE)]
-    if any(setting.is_specific or names_value(error, change.target) for error in fitting):
-        return Strength.FITS
-    if setting.errors:
-        is_possible = bool(fitting) and setting.kind not in ("mount", "folder", "address")  # these name their thing
-    else:
-        is_possible = not setting.filters and any(names_value(error, change.target) for error in errors)
-    return Strength.MAY_BREAK if is_possible else Strength.CANNOT
+    fitting = (error for error in errors if setting.errors and re.search(setting.errors, error, re.IGNORECASE))
+    return any(setting.is_specific or names_value(error, change.target) for error in fitting)
 
 
 def _is_managed(case: Case, change: LostChange) -> bool:
@@ -291,5 +276,4 @@ def _suspect_change(
     )
     if change.setting.kind == "firewall-off":
         return Suspect(ruling, [claim], [make_remedy("open-ports", about, values)])
-    fix, test = ([*advise_repeat(store, change, about, line, is_proven=is_proven)] for is_proven in (True, False))
-    return Suspect(ruling, [claim], fix=fix, test=test)
+    return Suspect(ruling, [claim], [*advise_repeat(store, change, about, line)])

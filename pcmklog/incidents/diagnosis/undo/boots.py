@@ -1,10 +1,9 @@
 """Repeat and save a change that a boot undid, unless it takes a disk or an address that another node may use."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import quote_act
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
@@ -21,9 +20,7 @@ OWN_KINDS = ("mount", "address", "route", "sysctl")
 REPEATS = {"folder": "repeat-folder", "address": "repeat-address", "unit": "repeat-start"}
 
 
-def advise_repeat(
-    store: Store, change: LostChange, about: str | Finding, line: FileLine | None, *, is_proven: bool
-) -> Iterator[Remedy]:
+def advise_repeat(store: Store, change: LostChange, about: str | Finding, line: FileLine | None) -> Iterator[Remedy]:
     """Yield how to make a change again, and how to keep it; a peer has saved the like in `line`."""
     kind, node = change.setting.kind, change.node
     values = {"node": node, "earlier command": change.command, "target": change.target, "unit": change.target}
@@ -34,8 +31,7 @@ def advise_repeat(
         yield make_remedy(f"share-{kind}", about, values | {"peer": holder})
         return
     if change.repeated == inf:
-        remedy = make_undo(_choose_repeat(store, change), about, values)
-        yield remedy if is_proven else replace(remedy, step=f"{get_step('try-change')} {remedy.step}", is_proven=False)
+        yield make_undo(_choose_repeat(store, change), about, values)
     entry, saved = _choose_saving(store, change, line)
     yield make_remedy(entry, f"{node} at boot", {**values, **saved})
 

@@ -31,7 +31,6 @@ class Dependency(NamedTuple):
     step: UnitChange
     directive: str = ""
     line: Line | None = None
-    is_immediate: bool = False  # systemd went directly from one unit to the other
 
     @property
     def has_failed(self) -> bool:
@@ -51,21 +50,19 @@ def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> lis
     if known := [found for found in declared if found and found.step.ts <= ended + SAME_SECOND_S]:
         return sorted(known, key=lambda found: found.step.ts)[:1]
     adjacent = [step for step in firsts.values() if _is_adjacent(step, began, ended)]
-    found = [Dependency(step, is_immediate=_is_immediate(steps, step, unit)) for step in adjacent]
-    return [dependency for dependency in found if dependency.is_immediate] or found
+    immediate = [step for step in adjacent if _is_immediate(steps, step, unit)]
+    return [Dependency(step) for step in immediate or adjacent]
 
 
 def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
-    """Return the units that were started together with a unit.  One that is known to pull it in excludes the others."""
+    """Return the first unit that was started together with a unit, and whose file pulls that unit in."""
     steps = read_unit_changes(store, node, at - LONGEST_JOB_S, at + LONGEST_JOB_S)
     starts = [step for step in steps if step.action in ("starting", "started", "finished")]
     own = [step.ts for step in starts if step.unit == unit and step.ts >= at - SAME_SECOND_S][:2]
     near = [step for step in starts if own and own[0] - SAME_SECOND_S <= step.ts <= own[-1] + SAME_SECOND_S]
     firsts = {step.name: step for step in reversed(near) if _is_other(step, unit)}
     declared = (_find_declaration(store, step, step.unit, unit, STARTING) for step in firsts.values())
-    if known := [*filter(None, declared)]:
-        return known[:1]
-    return [Dependency(step) for step in firsts.values() if _is_adjacent(step, own[0], own[-1])]
+    return [*filter(None, declared)][:1]
 
 
 def _is_immediate(steps: Sequence[UnitChange], step: UnitChange, unit: str) -> bool:

@@ -99,10 +99,9 @@ def test_the_report_traces_an_address_to_the_hosts_file(tmp_path, address, has_j
     assert step in told.steps
 
 
-def test_without_a_second_source_an_address_is_a_candidate(tmp_path):
+def test_without_a_second_source_an_address_is_not_suspected(tmp_path):
     told = tell(tmp_path, *restart_alone("192.0.2.7"), files=write_corosync_conf("n{}"))
-    assert re.match(r"Corosync on n2 .*address 192\.0\.2\.7", told.said("candidate")[0])
-    assert "`getent hosts n2`" in told.steps
+    assert not any("192.0.2.7" in text for text in told.said("cause", "candidate"))
 
 
 def test_an_address_that_the_peers_know_is_not_to_be_set_back(tmp_path):

@@ -12,10 +12,8 @@ from pcmklog.incidents.diagnosis.suspects.owners.providers import (
     ended_without_stop,
     list_providers,
 )
-from pcmklog.incidents.diagnosis.suspects.owners.units import select_needed_units
 from pcmklog.incidents.failures.errors import describe_error
 from pcmklog.incidents.failures.reasons import list_named_things
-from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.collected.inventory import Interface, Inventory, Listener
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after
 from tests.incidents.diagnosis.scenes import (
@@ -44,66 +42,6 @@ UNREACHED = "widgetd[700]: cannot connect to 192.0.2.50:7000: No route to host"
 
 def make_error(message, *names):
     return describe_error(make_subject(names), [message])
-
-
-def select_units(message, *units, inventory=None, names=(), **options):
-    stopped = [UnitChange(80.0, "n2", f"{name}.service", "", "stopping", PROOF) for name in units]
-    found, is_proven = select_needed_units(make_error(message, *names), stopped, inventory or Inventory(), **options)
-    return [one.unit.removesuffix(".service") for one in found], is_proven
-
-
-# ---------------------------------------------------------------------- units
-
-
-def test_a_unit_is_proven_by_its_name_by_its_port_or_as_the_only_one():
-    assert select_units("cannot connect to /run/token/api.sock", "mailer", "tokend") == (["tokend"], True)
-    assert select_units(REFUSED, "mailer", "tokend", inventory=TOKENS) == (["tokend"], True)
-    assert select_units(REFUSED, "pacemaker", "widgetd", "tokend") == (["tokend"], True)
-
-
-def test_without_a_name_several_units_or_a_stopped_resource_leave_candidates():
-    assert select_units(REFUSED, "mailer", "tokend") == (["mailer", "tokend"], False)
-    assert select_units(REFUSED, "mailer", has_stopped_resource=True) == (["mailer"], False)
-    assert select_units("cannot connect to /run/token/api.sock", "mailer") == (["mailer"], False)
-
-
-@pytest.mark.parametrize(
-    ("message", "unit"),
-    [
-        ("the queue is full", "queue"),
-        ("shop cannot connect to its backend", "shop-exporter"),
-        ("cannot connect to tokend at 198.51.100.7:7000: Connection refused", "tokend"),
-        ("connection to tokend: authentication failed", "tokend"),
-        (REFUSED, "mailer"),
-    ],
-)
-def test_a_unit_that_only_shares_a_word_or_the_time_is_not_blamed(message, unit):
-    assert select_units(message, unit, inventory=TOKENS) == ([], False)
-
-
-def test_no_unit_is_blamed_for_the_port_of_the_resource_itself():
-    assert select_units(REFUSED, "mailer", names=[":7000"]) == ([], False)
-
-
-def shut_down(*units):
-    stops = (line(2000, f"systemd[1]: Stopping {name}.service - A helper...") for name in units)
-    failed = operate(2001, "stop", "error", f"widgetd[700]: {REFUSED}")
-    return line(2000, "systemd-logind[5]: System is rebooting."), *stops, *failed
-
-
-@pytest.mark.slow
-def test_the_report_orders_the_unit_before_pacemaker(tmp_path):
-    told = tell(tmp_path, *shut_down("tokend@main"))
-    sentence = "during the shutdown systemd stopped tokend@main.service at 10:33:20, before shop had stopped"
-    assert sentence in told.said("cause")
-    assert "After=tokend@main.service" in told.steps
-
-
-@pytest.mark.slow
-def test_the_report_asks_which_of_two_units_it_is(tmp_path):
-    told = tell(tmp_path, *shut_down("tokend", "mailer"))
-    assert len(told.said("candidate")) == 2
-    assert "which of these units shop needs" in told.steps
 
 
 # ---------------------------------------------------------------------- providers

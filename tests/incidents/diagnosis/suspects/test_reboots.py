@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.reboots import rate_loss
+from pcmklog.incidents.diagnosis.suspects.reboots import explains_error
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.scenes import (
     CONTROLLER,
@@ -58,9 +58,9 @@ def test_a_saved_rule_leaves_only_what_to_check(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_file_that_was_edited_takes_effect_at_the_boot(tmp_path):
+def test_an_edit_of_unknown_content_is_not_blamed(tmp_path):
     told = stay_alone(tmp_path, "vi /etc/firewalld/zones/public.xml")
-    assert any("public.xml on n2 was changed" in text for text in told.said("cause"))
+    assert not any("public.xml" in text for text in told.said("cause"))
 
 
 @pytest.mark.slow
@@ -70,22 +70,22 @@ def test_nobody_is_cut_off_from_a_peer_that_has_stopped(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("command", "error", "ties"),
+    ("command", "error", "is_explained"),
     [
-        ("mkdir -p /run/web/sockets", 'open() "/var/run/web/a.pid" failed (2: No such file or directory)', 2),
-        ("mkdir -p /run/web", "/run/webmin/a.pid: No such file or directory", 0),
-        ("mount /dev/sdb1 /srv/data", "/srv/data/db does not exist", 2),
-        ("sysctl -w net.ipv4.ip_nonlocal_bind=1", "cannot bind socket [192.0.2.50:80]", 2),
-        ("ip addr add 192.0.2.5/24 dev eth1", "bind 192.0.2.50: Cannot assign requested address", 0),
-        ("modprobe drbd", "Module drbd not loaded", 2),
-        ("setenforce 0", "Permission denied", 1),
-        ("systemctl start memcached", "Connection refused", 1),
-        ("nft add rule inet filter input tcp dport 80 accept", "port 80: Address already in use", 0),
+        ("mkdir -p /run/web/sockets", 'open() "/var/run/web/a.pid" failed (2: No such file or directory)', True),
+        ("mkdir -p /run/web", "/run/webmin/a.pid: No such file or directory", False),
+        ("mount /dev/sdb1 /srv/data", "/srv/data/db does not exist", True),
+        ("sysctl -w net.ipv4.ip_nonlocal_bind=1", "cannot bind socket [192.0.2.50:80]", True),
+        ("ip addr add 192.0.2.5/24 dev eth1", "bind 192.0.2.50: Cannot assign requested address", False),
+        ("modprobe drbd", "Module drbd not loaded", True),
+        ("setenforce 0", "Permission denied", False),
+        ("systemctl start memcached", "Connection refused", False),
+        ("nft add rule inet filter input tcp dport 80 accept", "port 80: Address already in use", False),
     ],
 )
-def test_an_error_is_tied_to_a_lost_change(command, error, ties):
+def test_an_error_is_tied_to_a_lost_change(command, error, is_explained):
     change = LostChange(*match_setting(command), command, make_activity(1.0, command))
-    assert rate_loss(change, [error]).name == ("CANNOT", "MAY_BREAK", "FITS")[ties]
+    assert explains_error(change, [error]) is is_explained
 
 
 @pytest.mark.parametrize(

@@ -1,11 +1,14 @@
 """A site's own unit is the cause only if something that it names ties it to the failure."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing, tie_units
 from pcmklog.report import render
-from tests.incidents.diagnosis.scenes import boot, fail_monitor, operate, shut_down, systemd, tell
+from pcmklog.state.host.boots.units import UnitChange
+from tests.incidents.diagnosis.scenes import PROOF, boot, fail_monitor, operate, shut_down, systemd, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
@@ -39,6 +42,22 @@ def test_a_text_names_a_thing_or_what_contains_it(text, kind, value, is_named):
     assert names_thing(text, UsedThing(kind, value)) is is_named
 
 
+@pytest.mark.parametrize(
+    ("name", "things", "is_tied"),
+    [
+        ("redis-server", [("address", "127.0.0.1"), ("port", "6379")], True),
+        ("redis-server", [("address", "192.0.2.9"), ("port", "6379")], False),
+        ("redis-exporter", [("port", "6379")], False),
+        ("tokend", [("path", "/run/tokend/api.sock")], False),
+    ],
+    ids=["its standard port", "another host", "a similar name", "a shared word"],
+)
+def test_the_name_of_a_unit_ties_it_only_to_its_standard_port(name, things, is_tied):
+    step = UnitChange(1.0, "n2", f"{name}.service", "", "started", PROOF)
+    missed = [UsedThing(kind, value, is_in_error=True) for kind, value in things]
+    assert bool(tie_units([SimpleNamespace(step=step, texts=())], missed, [])) is is_tied
+
+
 def name_units(told, *roles):
     return {unit for unit in ("prep.service", "other.service") for text in told.said(*roles) if unit in text}
 
@@ -55,10 +74,10 @@ def test_a_unit_that_only_complains_about_the_path_is_not_its_provider(tmp_path)
     assert not name_units(told, "cause")
 
 
-def test_a_late_network_unit_that_names_no_address_is_only_a_candidate(tmp_path):
+def test_a_late_network_unit_that_names_no_address_is_not_suspected(tmp_path):
     late = boot(1000, "Finished prep.service - Backup network.")
     told = tell(tmp_path, *operate(1010, "start", "error", NO_ADDRESS), *late)
-    assert (name_units(told, "cause"), name_units(told, "candidate")) == (set(), {"prep.service"})
+    assert not name_units(told, "cause", "candidate")
 
 
 def test_a_start_that_still_fails_with_the_unit_ready_was_no_race(tmp_path):

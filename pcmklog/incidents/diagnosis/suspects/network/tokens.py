@@ -9,7 +9,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.changes import list_network_changes
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
@@ -58,16 +58,15 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
         return
     is_back = any(began <= one.left and (one.rejoined or inf) <= deadline for one in read_absences(store))
     is_fenced = any(one.is_done and began <= (one.ended or inf) <= deadline for one in read_fencings(store))
-    if not (is_back or is_fenced or has_stalled):
-        return
     is_recent = lowering.at is not None and began - lowering.at <= RECENT_S
+    if not (is_back or has_stalled or (is_fenced and is_recent)):
+        return
     support = cite("inferred", lowering.proof, lowering.at)
     claim = conclude(
         "TokenLowered", support, old_ms=lowering.old_ms, new_ms=token_ms, effective_ms=effective_ms, former_ms=former_ms
     )
     values = {"old": str(lowering.old_ms), "new": str(token_ms)}
-    ruling = PROVEN if is_back or has_stalled or is_recent else POSSIBLE
-    yield Suspect(ruling, [claim], [make_remedy("restore-token", "token", values)])
+    yield Suspect(PROVEN, [claim], [make_remedy("restore-token", "token", values)])
 
 
 def _find_lowering(store: Store, file: ConfigFile, token_ms: int, before: float) -> Lowering | None:

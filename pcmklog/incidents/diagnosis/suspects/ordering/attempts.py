@@ -1,58 +1,65 @@
-"""Read the attempts that are compared: the one that failed, and those that went well in other boots or shutdowns."""
+"""Read the other attempts of a failed operation: those that failed too, and those in later boots or shutdowns."""
 
 from collections.abc import Iterable, Iterator
 from itertools import islice
 from math import inf
 
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs, select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.sequences.good_runs import list_good_corosync_starts
 from pcmklog.store import Store
 
-MAX_GOOD = 5
 FIRST_LINE_S = 5.0
-MAX_RUNS = 50  # the nearest in time, among which those in a boot or shutdown are sought
+MAX_RUNS = 50  # successful runs that are examined
 
 Run = tuple[str, float, float]
 """Node, begin and end."""
 
 
-def read_attempt(store: Store, phase: Phase, began: float, ended: float) -> Attempt:
-    """Return an attempt with its jobs; where the end of a boot is not logged, only those that had begun are of it."""
-    jobs = (one for one in read_unit_jobs(store, phase) if phase.is_exact or one.began <= ended)
-    return Attempt(phase.kind, began, ended, {one.key: one for one in jobs})
+def was_in_order_later(failure: Failure, unit: str, phase: Phase) -> bool:
+    """Return whether the node had the right order after its last such fault: by an unlogged repair, or by chance."""
+    store, own = failure.store, failure.finding
+    alike = (one.at or 0.0 for one in failure.case.by_id.values() if (one.code, one.node) == (own.code, own.node))
+    since = max([phase.until, *alike])
+    runs: Iterable[Run]
+    if not failure.is_operation:
+        runs = list_good_corosync_starts(store, phase.node)
+    elif phase.kind == "boot":
+        runs = _list_pacemaker_starts(store, phase.node, since)
+    else:
+        runs = _list_good_operations(store, failure.name, own.operation)
+    later = sorted((began, ended) for node, began, ended in runs if node == phase.node and began > since)
+    for began, ended in later[:MAX_RUNS]:
+        other = find_phase(store, phase.node, began)
+        if other and other.kind == phase.kind and _was_available(store, unit, other, began, ended):
+            return True
+    return False
 
 
-def read_good_attempts(store: Store, failed: Phase, runs: Iterable[Run]) -> list[Attempt]:
-    """Return those of some good runs that lay in another phase of the same kind, on any node."""
-    nearest = sorted(runs, key=lambda run: (run[0] != failed.node, abs(run[1] - failed.since)))[:MAX_RUNS]
-    others = (run for run in nearest if not (run[0] == failed.node and failed.since <= run[2] <= failed.until))
-    placed = ((find_phase(store, node, began), began, ended) for node, began, ended in others)
-    alike = {phase: (began, ended) for phase, began, ended in placed if phase and phase.kind == failed.kind}
-    return [
-        _add_early_jobs(store, phase, read_attempt(store, phase, *times))
-        for phase, times in islice(alike.items(), MAX_GOOD)
-    ]
+def _was_available(store: Store, unit: str, phase: Phase, began: float, ended: float) -> bool:
+    """Return whether a unit was available throughout a time range in a boot or a shutdown."""
+    job = next((job for job in read_unit_jobs(store, phase) if job.key == unit), None)
+    if phase.kind == "shutdown":
+        return job is not None and job.done > ended
+    if job is not None:
+        return job.done <= began
+    return phase.is_exact and _has_run_since_boot(store, unit, phase)
 
 
-def _add_early_jobs(store: Store, phase: Phase, attempt: Attempt) -> Attempt:
-    """Add the units that ran after a boot without a logged start: they came up before the syslog daemon."""
-    if phase.kind != "boot" or not phase.is_exact:
-        return attempt
-    later = (one.began for one in list_boot_spans(store, phase.node, phase.until) if one.began > phase.until)
-    changes = read_unit_changes(store, phase.node, phase.until, min(later, default=inf), with_mounts=True)
-    started = {one.key for one in select_jobs(changes, "boot")}
-    stopped = (one for one in select_jobs(changes, "shutdown") if one.key not in started)
-    early = {one.key: one._replace(began=phase.since, done=phase.since) for one in stopped}
-    return attempt._replace(jobs={**early, **attempt.jobs})
+def _has_run_since_boot(store: Store, unit: str, boot: Phase) -> bool:
+    """Return whether a unit was stopped after a boot without a logged start, so it came up before the syslog daemon."""
+    later = (span.began for span in list_boot_spans(store, boot.node, boot.until) if span.began > boot.until)
+    changes = read_unit_changes(store, boot.node, boot.until, min(later, default=inf), with_mounts=True)
+    was_started = any(job.key == unit for job in select_jobs(changes, "boot"))
+    return not was_started and any(job.key == unit for job in select_jobs(changes, "shutdown"))
 
 
-def list_good_operations(store: Store, resource: str, task: str) -> Iterator[Run]:
+def _list_good_operations(store: Store, resource: str, task: str) -> Iterator[Run]:
     """Yield the runs of an operation that succeeded."""
     for (name, node), rows in load_results(store).by_place.items():
         own = [row for row in rows if row.ok and row.task == task] if strip_instance(name) == resource else []
@@ -60,7 +67,7 @@ def list_good_operations(store: Store, resource: str, task: str) -> Iterator[Run
             yield node, find_beginning(store, resource, task, node, row.ts) or row.ts, row.ts
 
 
-def list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Run]:
+def _list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Run]:
     """Yield when the later boots of a node started Pacemaker, whose first line may come just after their end."""
     starts = [run.began for run in store.table("life") if (run.node, run.role) == (node, "mcp") and run.began]
     for boot in islice(list_boot_spans(store, node, since), MAX_RUNS):

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.concluded import Lateness
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.suspects.ordering import attempts
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import WAITER, Strength, Tie, select_best
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import WAITER, Tie, select_best
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.model import Line
 from pcmklog.state.divergence.jobs import find_dropped_job
@@ -52,18 +52,8 @@ def find_late_units(victim: Victim) -> list[LateUnit]:
     if victim.failure.is_operation and _has_worked_between(victim, log.boot.began, victim.at - margin):
         return []
     late = [unit for tie in victim.list_ties() if (unit := _judge_unit(victim, log, tie))]
-    if victim.lacks and not late:
-        late = [*_list_untied_drops(victim, log)]
     best = select_best([unit.tie for unit in late])
     return [unit for unit in late if unit.tie in best]
-
-
-def _list_untied_drops(victim: Victim, log: _BootLog) -> Iterator[LateUnit]:
-    """Yield the units that an ordering cycle kept from starting.  That is so unusual that it needs no tie."""
-    for unit in victim.list_foreign_units():
-        late = _judge_unit(victim, log, Tie(unit, Strength.SIMILAR, None))
-        if late and late.how == "dropped":
-            yield late
 
 
 def _read_boot(victim: Victim) -> _BootLog | None:
@@ -122,7 +112,7 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
     store, boot = victim.failure.store, log.boot
     if event := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.began + BOOT_S):
         return LateUnit(tie, "dropped", event.ts or boot.began, event.id)
-    is_tied = tie.strength is Strength.SHOWN or (tie.strength is Strength.INFERRED and victim.lacks)
+    is_tied = tie.is_shown or bool(victim.lacks)
     # A mount that a script or an agent makes has no start job in any boot.
     if boot.ended is None or not is_tied or tie.unit.step.unit.endswith(".mount"):
         return None
@@ -141,14 +131,7 @@ def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitC
     later = _list_messages(victim, tie, victim.at, min(started.ts + READY_S, log.until))
     news = [text for text in later if _strip_numbers(text.text) not in said_before]
     ready = next((text for text in news if text in tie.texts), None) or next(iter(news), None)
-    if ready:
-        return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, started)
-    has_announced = any(text.ts is not None and started.ts <= text.ts < victim.at for text in tie.texts)
-    is_plausible = tie.thing is not None and tie.strength >= Strength.INFERRED and bool(victim.lacks)
-    is_confirmed = _has_worked_between(victim, victim.at, log.until) or victim.at - started.ts <= SETTLED_S
-    if is_plausible and not has_announced and is_confirmed:
-        return LateUnit(tie, "probably unready", started.ts, started.proof)
-    return None
+    return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, started) if ready else None
 
 
 def _list_messages(victim: Victim, tie: Tie, since: float, until: float) -> list[UnitText]:

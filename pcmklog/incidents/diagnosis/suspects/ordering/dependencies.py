@@ -7,7 +7,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, WhoRanUnit
-from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.dependencies import Dependency, list_start_dependencies, list_stop_dependencies
 from pcmklog.state.host.boots.unit_jobs import find_phase
@@ -21,27 +21,19 @@ def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspe
     case, question = asked
     unit = f"{question.unit}.service"
     resource = next((name for name, own in map_units(case.store).items() if unit in own), None)
-    named = _list_commanded_units(case, question)
-    if question.node is None or resource is None or question.unit in named:
+    if question.node is None or resource is None or question.unit in _list_commanded_units(case, question):
         return
-    found = _list_candidates(case.store, question, question.node)
-    commanded = [dependency for dependency in found if _name_service(dependency) in named]
-    if len(chosen := commanded or found) == 1:
-        only = chosen[0]
-        is_exact = only.is_immediate and only.step.ts % 1 != 0  # within a whole second, two jobs can meet by chance
-        is_proven = bool(only.directive or is_exact or commanded or only.step.action == "failed")
-        yield _suspect_dependency(case, question, resource, only, is_proven=is_proven)
+    for dependency in _list_declared(case.store, question, question.node):
+        yield _suspect_dependency(case, question, resource, dependency)
 
 
-def _list_candidates(store: Store, question: WhoRanUnit, node: str) -> list[Dependency]:
-    """Return the other units.  In a boot, and for the unit of another resource, only a declared dependency counts."""
+def _list_declared(store: Store, question: WhoRanUnit, node: str) -> list[Dependency]:
+    """Return the other units whose dependency is declared. Two jobs can also follow each other by chance."""
     phase = find_phase(store, node, question.at)
     if phase and phase.kind == "shutdown":
         return []
     find = list_stop_dependencies if question.has_ended else list_start_dependencies
-    managed = {name for own in map_units(store).values() for name in own}
-    found = find(store, node, f"{question.unit}.service", question.at)
-    return [other for other in found if other.directive or not (phase or other.step.unit in managed)]
+    return [other for other in find(store, node, f"{question.unit}.service", question.at) if other.directive]
 
 
 def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:
@@ -56,9 +48,7 @@ def _name_service(dependency: Dependency) -> str:
     return dependency.step.unit.removesuffix(".service")
 
 
-def _suspect_dependency(
-    case: Case, question: WhoRanUnit, resource: str, dependency: Dependency, *, is_proven: bool
-) -> Suspect:
+def _suspect_dependency(case: Case, question: WhoRanUnit, resource: str, dependency: Dependency) -> Suspect:
     step, unit = dependency.step, f"{question.unit}.service"
     entry = "stopped-with-unit" if question.has_ended else "started-by-unit"
     values = {"unit": unit, "other": step.name, "resource": resource, "directive": dependency.directive}
@@ -70,4 +60,4 @@ def _suspect_dependency(
     findings = (finding for finding in case.findings if finding.extra.get("unit") == question.unit)
     remedy = make_remedy(entry, next(findings, resource), values | {"node": step.node, "name": step.name})
     further = [WhoRanUnit(_name_service(dependency), step.node, question.at, question.has_ended)] if step.unit else []
-    return Suspect(PROVEN if is_proven else POSSIBLE, [claim], [remedy], questions=further if is_proven else ())
+    return Suspect(PROVEN, [claim], [remedy], questions=further)

@@ -1,9 +1,10 @@
 """Offer the unit that a resource or daemon needed, and that came up after it or went down before it.
 
-A unit is the cause if it is the only one that is tied to the failure.  Without any tie, good runs are compared.
+A unit is the cause if it is the only one that is tied to the failure. The order of events alone makes no
+unit a suspect.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 from typing import TypedDict
@@ -12,11 +13,10 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.diagnosis.suspects.ordering import comparisons, remedies
+from pcmklog.incidents.diagnosis.suspects.ordering import attempts, remedies
 from pcmklog.incidents.diagnosis.suspects.ordering.boot_races import LateUnit, find_late_units
-from pcmklog.incidents.diagnosis.suspects.ordering.needs import MAX_CANDIDATES
 from pcmklog.incidents.diagnosis.suspects.ordering.shutdowns import StoppedUnit, find_cut_link, find_stopped_units
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim, describe_link, describe_victim
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Line
@@ -26,6 +26,7 @@ from pcmklog.state.host.boots.unit_survey import UnitText
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.sequences.units import identify_unit
 
+MAX_CANDIDATES = 3
 ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
 
 
@@ -42,13 +43,8 @@ class _TieFields(TypedDict):
 
 def list_missing_units(failure: Failure) -> Iterator[Suspect]:
     """Yield the unit that a resource or daemon missed in a boot or a shutdown, or those that it may have missed."""
-    tied = _suspect_tied_units(failure)
-    if tied and tied.ruling is PROVEN:
-        yield tied
-        return
-    compared = comparisons.suspect_by_order(failure) if failure.node else None
-    is_better = compared is not None and compared.ruling is PROVEN
-    yield from filter(None, [compared if is_better else tied or compared])
+    if suspect := _suspect_tied_units(failure):
+        yield suspect
 
 
 def _suspect_tied_units(failure: Failure) -> Suspect | None:
@@ -63,10 +59,6 @@ def _suspect_tied_units(failure: Failure) -> Suspect | None:
     if phase and phase.kind == "shutdown" and failure.operation in ("stop", "demote", "monitor"):
         return _suspect_stopped(victim, phase)
     return None if failure.operation in ("stop", "demote") else _suspect_late(victim)
-
-
-def _is_proven(ties: Sequence[Tie]) -> bool:
-    return len(ties) == 1 and ties[0].strength >= Strength.INFERRED
 
 
 def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
@@ -90,7 +82,7 @@ def _list_tie_lines(victim: Victim, tie: Tie) -> list[UnitText | LogLine]:
 
 
 def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
-    return (*(line.proof for line in _list_tie_lines(victim, tie)), *(tie.thing.proofs if tie.thing else ()))
+    return (*(line.proof for line in _list_tie_lines(victim, tie)), *tie.thing.proofs)
 
 
 # ---------------------------------------------------------------------- at boot
@@ -100,14 +92,14 @@ def _suspect_late(victim: Victim) -> Suspect | None:
     units = find_late_units(victim)
     if not 0 < len(units) <= MAX_CANDIDATES:
         return None
-    is_proven = _is_proven([unit.tie for unit in units])
+    is_proven = len(units) == 1
     claims = [_claim_late(victim, unit, is_proven=is_proven) for unit in units]
-    if units[1:]:
+    if not is_proven:
         return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
-    remedy = remedies.advise_on_late_unit(victim, units[0], is_proven=is_proven)
+    remedy = remedies.advise_on_late_unit(victim, units[0])
     if claims[0].was_in_order_later:
         remedy = remedies.mention_later_order(remedy, "boot")
-    return Suspect(PROVEN if is_proven else POSSIBLE, claims, [remedy])
+    return Suspect(PROVEN, claims, [remedy])
 
 
 def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStartedLate:
@@ -123,7 +115,7 @@ def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStart
     phase = find_phase(victim.failure.store, victim.node, victim.at)
     if not (is_proven and phase and unit.how == "late"):
         return claim
-    return replace(claim, was_in_order_later=comparisons.was_in_order_later(victim.failure, unit.tie.unit.key, phase))
+    return replace(claim, was_in_order_later=attempts.was_in_order_later(victim.failure, unit.tie.unit.key, phase))
 
 
 # ---------------------------------------------------------------------- at shutdown
@@ -133,23 +125,23 @@ def _suspect_stopped(victim: Victim, shutdown: Phase) -> Suspect | None:
     units = find_stopped_units(victim, shutdown)
     if not 0 < len(units) <= MAX_CANDIDATES:
         return None
-    is_proven = _is_proven([unit.tie for unit in units])
+    is_proven = len(units) == 1
     claims = [_claim_stopped(victim, unit, shutdown, is_proven=is_proven) for unit in units]
-    if units[1:]:
+    if not is_proven:
         return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
     step = units[0].tie.unit.step
-    drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown", is_proven=is_proven))
+    drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown"))
     if claims[0].was_in_order_later:
         drop_in = remedies.mention_later_order(drop_in, "shutdown")
     steps = [drop_in] if victim.daemon == PACEMAKER else [*remedies.advise_on_cut_link(victim, drop_in)]
-    return Suspect(PROVEN if is_proven else POSSIBLE, claims, steps)
+    return Suspect(PROVEN, claims, steps)
 
 
 def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_proven: bool) -> UnitStoppedFirst:
     failure, step = victim.failure, unit.job.step
     is_operation = failure.is_operation and is_proven
     claim = UnitStoppedFirst(
-        was_in_order_later=is_operation and comparisons.was_in_order_later(failure, unit.job.key, shutdown),
+        was_in_order_later=is_operation and attempts.was_in_order_later(failure, unit.job.key, shutdown),
         **_describe_tie(victim, unit.tie, is_proven=is_proven),
         **cite("inferred", step.proof, step.ts, victim.node),
     )

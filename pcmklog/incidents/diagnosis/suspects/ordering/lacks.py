@@ -40,8 +40,7 @@ class Lack(NamedTuple):
     things: tuple[str, ...] = ()
     reasons: tuple[str, ...] = ()
     error: str = ""
-    subject: str = ""
-    is_single: bool = False
+    is_of_network: bool = False
     wait: Mapping[str, str] = {}
 
     def is_shown_by(self, message: str) -> bool:
@@ -74,7 +73,7 @@ def list_lacks(errors: Iterable[str]) -> list[Lack]:
     shown = [lack for lack in lacks.values() if any(map(lack.is_shown_by, messages))]
     if lacks["connection"] not in shown and any(map(is_unanswered, messages)):
         shown.append(lacks["connection"])
-    return sorted(shown, key=lambda lack: not lack.subject)
+    return sorted(shown, key=lambda lack: not lack.is_of_network)
 
 
 def list_own_units(failure: Failure) -> list[str]:

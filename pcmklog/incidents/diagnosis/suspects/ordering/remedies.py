@@ -16,7 +16,6 @@ from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.words import listing
 
 UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had the correct order. If it is not,"
-UNREADY = ("unready", "probably unready")
 
 
 def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
@@ -32,31 +31,25 @@ def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
     return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
 
 
-def choose_drop_in(victim: Victim, step: UnitChange, phase: str, *, is_proven: bool) -> str:
-    """Return the entry that orders a unit.  A mount, and a unit that may not be needed, is not started by it."""
+def choose_drop_in(victim: Victim, step: UnitChange, phase: str) -> str:
+    """Return the entry that orders a unit. The drop-in for a mount does not start the mount."""
     if victim.daemon != PACEMAKER:
-        if not is_proven:
-            return "try-daemon-order"
         return "order-daemon" if phase == "boot" else "outlast-daemon"
-    if not is_proven:
-        return "try-order"
     is_mount = step.unit.endswith(".mount")
     if phase == "boot":
         return "wait-for-mount" if is_mount else "wait-for-unit"
     return "order-mount" if is_mount else "order-unit"
 
 
-def advise_on_late_unit(victim: Victim, late: LateUnit, *, is_proven: bool) -> Remedy:
+def advise_on_late_unit(victim: Victim, late: LateUnit) -> Remedy:
     """Return how to make a unit available in time at the next boot."""
     step = late.tie.unit.step
-    remedy = order_unit(victim, step, choose_drop_in(victim, step, "boot", is_proven=is_proven))
-    if late.how in UNREADY and is_proven:
+    remedy = order_unit(victim, step, choose_drop_in(victim, step, "boot"))
+    if late.how == "unready":
         entry, thing = _choose_wait(victim, late.tie)
         values = {**remedy.values, **({_name_argument(thing): thing.value} if thing else {})}
         order = get_step("reload-after-wait") if victim.waits_for(step) else remedy.step
         return replace(remedy, step=f"{get_step(entry)}\n{order}", values=values)
-    if late.how in UNREADY:
-        return advise_on_candidates(victim, [late.tie])
     start = [] if late.started else ["@goal unit-runs"]  # somebody may have started the unit since
     if late.how == "dropped":
         cycle = make_remedy("break-cycle", victim.failure.finding, {**remedy.values, "unit": step.unit})
@@ -75,8 +68,8 @@ def advise_on_candidates(victim: Victim, ties: Sequence[Tie]) -> Remedy:
 
 def _choose_wait(victim: Victim, tie: Tie) -> tuple[str, UsedThing | None]:
     """Return the entry that makes a unit wait for what it provides.  The thing that the error names is the best."""
-    things = [thing for thing in (tie.thing, *victim.things) if thing and (thing is tie.thing or thing.is_in_error)]
-    things += victim.things if tie.thing is None or tie.thing.kind == "device" else ()
+    things = [tie.thing, *(thing for thing in victim.things if thing.is_in_error)]
+    things += victim.things if tie.thing.kind == "device" else ()
     for lack in victim.lacks:
         for thing in things:
             if thing.kind in lack.wait:

@@ -14,7 +14,6 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     list_used_things,
     load_lacks,
 )
-from pcmklog.incidents.diagnosis.suspects.ordering.needs import CLEAR_S
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_units
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.state.history.change import is_within
@@ -24,6 +23,8 @@ from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_or
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, survey_units
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import LogLine
+
+FIRST_USE_S = 2.0  # from the beginning of a start until it uses what it needs
 
 
 class Victim(NamedTuple):
@@ -38,7 +39,7 @@ class Victim(NamedTuple):
     lacks: Sequence[Lack]
     output: LogLine | None = None  # the line that shows the lack, if the failure's own errors do not
 
-    def list_foreign_units(self) -> Iterator[SurveyedUnit]:
+    def _list_foreign_units(self) -> Iterator[SurveyedUnit]:
         """Yield the units that belong neither to the operating system nor to the cluster and its resources."""
         failure = self.failure
         managed = {name_mount(mount.directory) for mount in failure.mounts}
@@ -48,10 +49,7 @@ class Victim(NamedTuple):
 
     def list_ties(self) -> list[Tie]:
         """Return the ties of those units."""
-        units = self.list_foreign_units() if self.things or self.lacks else ()
-        resource, cib = self.failure.resource, self.failure.cib
-        own_names = [self.node, *(cib.resources if cib else [self.name]), resource.agent_type if resource else ""]
-        return tie_units(units, self.things, self.lacks, own_names)
+        return tie_units(self._list_foreign_units(), self.things, self.lacks) if self.things else []
 
     def waits_for(self, step: UnitChange) -> bool:
         """Return whether the unit files in the bundle already order a unit before the daemon."""
@@ -98,7 +96,7 @@ def _date_need(failure: Failure) -> float:
     if failure.has_spoken:
         return failure.error.at
     if failure.operation == "start" and failure.result and failure.result.timed_out:
-        return min(failure.at, failure.subject.began + SLACK_S + CLEAR_S)
+        return min(failure.at, failure.subject.began + SLACK_S + FIRST_USE_S)
     return failure.at
 
 

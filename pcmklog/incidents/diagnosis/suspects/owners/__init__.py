@@ -1,6 +1,6 @@
 """Whose is the thing that the error names?  Find its owner, and the state that it was in.
 
-units.py       The unit that a failed connection leads to.
+units.py       Which units belong neither to the system nor to the cluster.
 providers.py   A resource that provides an address or a folder, and a file that was left on one.
 inventory.py   An interface that the node lacks, and a port that another program holds.
 accounts.py    A user or group that the node lacks, or has under another id than its peer.
