@@ -132,7 +132,7 @@ FORMS: dict[str, Form] = {
         **dict.fromkeys(("grounds", "parts", "mechanisms", "suspicions", "unit-settings"), WORDS),
     ),
     "incidents/diagnosis/release_symptoms.toml": Keys(symptom=RECORD, test=WORDS),
-    "incidents/diagnosis/starters.toml": Names(Keys("command files word file cause candidate step prevent")),
+    "incidents/diagnosis/starters.toml": Names(Keys("command files word file cause candidate step")),
     "incidents/diagnosis/suspects/ordering/lacks.toml": Names(CheckedByLoader(wait=WORDS)),
     "incidents/failures/footprints.toml": Keys(
         "limits firewalls",
@@ -159,7 +159,7 @@ FORMS: dict[str, Form] = {
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
         topics=Names(Keys("signs words")),
     ),
-    "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
+    "incidents/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
     "incidents/comparisons/changes/sentences.toml": Keys(
         opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS
@@ -251,15 +251,15 @@ FORMS: dict[str, Form] = {
         unfenced_nodes=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
         replication=Keys("roles backup rivals split writers off stopped"),
-        caution=Keys("plug outage taken monitor split urgent"),
+        caution=Keys("plug outage taken monitor split urgent vain-cleanup"),
         premise=WORDS,
         withheld=Keys(
-            "until until-also until-hazard until-unseen until-later until-stopped "
-            "hazard unseen unseen-note unspelled guides runbooks"
+            "until until-hazard until-unseen until-later until-stopped unseen unseen-note unspelled guides runbooks"
         ),
         other_manager=WORDS,
         standing=WORDS,
         unmet=WORDS,
+        harm=WORDS,
         announcement=WORDS,
     ),
     "rules/advice/operations.toml": Keys(

@@ -18,7 +18,8 @@ from pcmklog.incidents.steps.completion import (
     MAX_HARMS,
     complete_actions,
 )
-from pcmklog.incidents.steps.done import find_step_done
+from pcmklog.incidents.steps.done import find_step_done, map_vain_cleanups
+from pcmklog.incidents.steps.prevention import list_lessons
 from pcmklog.incidents.steps.remedies import CLEANUP, CLEANUP_OF_NODE, advise_recovery
 from pcmklog.incidents.steps.stopped_cluster import add_cluster_start, keep_next_step
 from pcmklog.incidents.trace import Recorder
@@ -66,14 +67,16 @@ def add_actions(
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
-    state = replace(state, without_attrd=attrd, down_services=_list_down_services(report))
+    vain = map_vain_cleanups(store, report.findings) if report.diagnosis else {}
+    state = replace(state, without_attrd=attrd, down_services=_list_down_services(report), vain_cleanups=vain)
     make_plan = partial(plan_actions, state=state.with_nodes(failed) if failed else state, at_stake=at_stake)
     is_over = is_restored(store, report) or _is_latent(report, state)
     plan = make_plan(confined).as_prevention() if is_over else make_plan(confined)
     if starts_cluster:
         plan = _start_stopped_cluster(store, report, confined, plan, make_plan)
     note("plan_actions", plan.actions)
-    prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
+    lessons = list_lessons(report, plan)
+    prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in lessons)
     return replace(report, tests=tests, plan=plan, prevention=prevention)
 
 

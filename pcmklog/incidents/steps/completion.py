@@ -19,6 +19,7 @@ from pcmklog.incidents.steps.lasting_harms import (
     Harm,
     list_barriers,
     list_blocked_copies,
+    list_doubled_data,
     list_second_copies,
     list_stray_copies,
     list_ways_back,
@@ -55,8 +56,9 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
     if _must_repair_first(report, barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
+    checks = _undo_harms(store, report, list_doubled_data(store, report), chosen)
     waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
-    return _drop_call_for_repair(store, report, [*waiting, *actions, *barriers])
+    return [*_drop_call_for_repair(store, report, [*waiting, *actions, *barriers]), *checks]
 
 
 def _drop_call_for_repair(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:

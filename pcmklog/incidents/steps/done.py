@@ -1,13 +1,17 @@
-"""Find out from the history whether somebody has already taken a step."""
+"""Find out from the history whether somebody has already taken a step, and whether it helped."""
 
 import re
 from collections.abc import Collection, Sequence
 
-from pcmklog.model import AdviceStep
+from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.failures.subjects import BLOCKING
+from pcmklog.model import AdviceStep, Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory
 from pcmklog.state.history.repairs import find_done
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.store import Store
 
 
 def find_step_done(
@@ -24,6 +28,28 @@ def find_step_done(
             return []
         commands += ((line, node) for node in (nodes[:1] if on == "any" else nodes))
     return find_done(commands, since, history)
+
+
+def map_vain_cleanups(store: Store, findings: Sequence[Finding]) -> dict[str, float]:
+    """Return the time of each resource's last cleanup after which it failed to start or promote on the same node."""
+    failures: dict[tuple[str, str], list[float]] = {}
+    for finding in findings:
+        if finding.operation in BLOCKING and finding.resources and finding.node and finding.at:
+            times = failures.setdefault((strip_instance(finding.resources[0]), finding.node), [])
+            times += finding.at, finding.until or finding.at
+    cleanups: dict[str, float] = {}
+    for (resource, node), times in failures.items():
+        if min(times) == max(times):
+            continue
+        for command in read_typed_commands(store, min(times), max(times), None):
+            if clears_failure(command.subject, {*list_cleanup_names(store, resource), node}):
+                cleanups[resource] = max(command.ts, cleanups.get(resource, 0.0))
+    return cleanups
+
+
+def list_cleanup_names(store: Store, resource: str) -> set[str]:
+    """Return the names with which a cleanup reaches a resource: its own, and that of its group or clone."""
+    return {resource, *(row.parent for row in store.table("service") if row.resource == resource and row.parent)}
 
 
 def clears_failure(command: str, names: Collection[str]) -> bool:

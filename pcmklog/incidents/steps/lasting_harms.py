@@ -12,6 +12,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
@@ -30,6 +31,8 @@ WAY_BACK = (
 )
 SECOND_COPY_BY_KIND = {"address": "second-address", "mount": "second-mount"}
 """The catalogue entries that find and end a second copy, by what the resource provides."""
+ACTIVE_TWICE = "RSC806"
+WITHOUT_DATA = ("address", "connectivity", "interface")
 CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
@@ -85,6 +88,26 @@ def list_blocked_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
             continue
         if name in placement.resources and len(nodes := placement.resources[name].running_on) > 1:
             yield Harm(get_step("blocked-copies"), {"resource": name, "nodes": listing(nodes)})
+
+
+def list_doubled_data(store: Store, report: IncidentReport) -> Iterator[Harm]:
+    """Yield a check for each resource that was active on several nodes, unless the CIB shows that it has no data."""
+    faults = [finding for finding in report.findings if finding.severity in GRAVE and finding.resources]
+    if not (faults and report.diagnosis):
+        return
+    doubled = [name for fault in faults if fault.code == ACTIVE_TWICE for name in fault.resources]
+    # A failed probe supersedes the finding of that rule, but the scheduler's message is still in the logs.
+    for event in store.events("resource.active_twice"):
+        name = strip_instance(event.fields.get("rsc", ""))
+        failed = (fault.at for fault in faults if fault.at and name in fault.resources)
+        if any(abs(at - (event.ts or inf)) <= SLACK_S for at in failed):
+            doubled.append(name)
+    newest = find_input(store) if doubled else None
+    cib = load_cib(store, newest.source) if newest else None
+    for name in dict.fromkeys(map(strip_instance, doubled)):
+        resource = cib.resources.get(name) if cib else None
+        if resource is None or resource.software.provides not in WITHOUT_DATA:
+            yield Harm(get_step("check-shared-data"), {"resource": name})
 
 
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:

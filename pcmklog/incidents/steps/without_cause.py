@@ -60,7 +60,7 @@ def advise_without_cause(
     if not subject or not (is_only_search or only_runs(first, answered)):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):
-        return render_step(store, finding, get_step("find-signal"), {})
+        return render_step(store, finding, get_step("collect-kernel-log"), {})
     if subject.is_operation:
         return _advise_on_operation(store, subject)
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
@@ -83,13 +83,13 @@ def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str
 
 
 def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
-    """Return the request for the log of a service; if the bundle has that, for who or what ended it."""
+    """Return the request for the log of a service; if the bundle has that, for the kernel log."""
     name = strip_instance(subject.finding.resources[0])  # a finding may have the lines of several
     finding, values = subject.finding, {"resource": name}
     if not subject.software.has_own_log:
         return None
     if has_service_log(store, subject):
-        return render_step(store, finding, get_step("ask-about-end"), values) if is_service_end(finding) else None
+        return render_step(store, finding, get_step("collect-kernel-log"), values) if is_service_end(finding) else None
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
     values["logs"] = " or ".join(list_service_logs(subject.software, cib.resources.get(name) if cib else None))
     return render_step(store, finding, get_step("ask-for-named-log" if values["logs"] else "ask-for-log"), values)

@@ -275,7 +275,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "is-replaced-primary": lambda goal, state: find_replaced_primary(goal, state) is not None,
     "all-nodes-run": _do_all_nodes_run,
     "nothing-is-stopped-if-managed": lambda goal, state: (
-        not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
+        not (state.placement and consequences.find_harm_if_managed(state.placement, goal.get("resource")))
     ),
     "takes-nothing": lambda goal, state: not state.list_taken([goal.get("resource")]),
     "resource-is-single": _is_single,

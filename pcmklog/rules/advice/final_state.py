@@ -78,6 +78,7 @@ class FinalState:
     find_connected: Callable[[], Collection[str]] = tuple  # the nodes whose last Corosync reached all peers
     without_daemons: Collection[str] = ()  # the nodes whose own log shows that Corosync and Pacemaker have ended
     down_services: Sequence[str] = ()  # of the incident that a plan is for
+    vain_cleanups: Mapping[str, float] = field(default_factory=dict)  # by resource; its start then failed again
 
     @property
     def can_fence(self) -> bool:

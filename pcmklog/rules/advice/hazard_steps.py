@@ -45,6 +45,7 @@ class HazardWords(NamedTuple):
     replication: Mapping[str, str]
     standing: Mapping[str, Sequence[str]]
     unmet: Mapping[str, str]
+    harm: Mapping[str, str]
     until: Mapping[str, str]
     announcement: Mapping[str, str]
     caution: Mapping[str, str]

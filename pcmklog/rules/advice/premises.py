@@ -33,9 +33,15 @@ def _is_member(node: str, _fault: Finding | None, state: FinalState) -> bool:
     return state.nodes.get(node, "member") == "member"
 
 
+def _has_primary(_node: str, _fault: Finding | None, state: FinalState) -> bool:
+    """Return whether the replicated data still has a primary on which a command could be run."""
+    return all(hazard.copies.writers for hazard in state.hazards if hazard.copies)
+
+
 PREMISE_CHECKS: Mapping[str, Callable[[str, Finding | None, FinalState], bool]] = {
     "daemons-remain": _do_daemons_remain,
     "can-take-service": _is_member,
+    "has-primary": _has_primary,
 }
 
 
@@ -43,7 +49,7 @@ def find_false_premise(step: AdviceStep, fault: Finding | None, state: FinalStat
     """Return the first premise of a step that is false on all of its nodes."""
     for premise in step.premises:
         check = PREMISE_CHECKS[premise.name]
-        if premise.nodes and not any(check(node, fault, state) for node in premise.nodes):
+        if not any(check(node, fault, state) for node in premise.nodes or [""]):  # an unknown node passes
             return premise
     return None
 

@@ -19,6 +19,7 @@ from pcmklog.rules.advice.render import HOSTS_NOTHING, RUNS_NOTHING, fill_text, 
 from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
+    MAINTENANCE_ENDED,
     MISSING_DAEMONS,
     NODE_RESTARTED,
     NODE_RUNS,
@@ -33,7 +34,8 @@ from pcmklog.rules.advice.runbook import (
 from pcmklog.rules.advice.special_cases import list_special_cases
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
-from pcmklog.words import fill_placeholders, listing
+from pcmklog.state.placement.consequences import find_harm_if_managed
+from pcmklog.words import clock, fill_placeholders, listing
 
 MAX_RUNBOOKS = 2
 MAX_NAMED = 4
@@ -195,7 +197,7 @@ class Recovery:
             return None
         if not (unmet := [name for name in book.conditions if not CHECKS[name](goal, self.state)]):
             return None
-        lookup = list_values(goal).get
+        lookup = {**list_values(goal), **_describe_harm(goal, self.state)}.get
         reasons = {name: fill_text(choose_wording(words.unmet, name, self.state), lookup) for name in unmet}
         if final := next((name for name in unmet if name not in words.until), None):
             dangers = unmet[: unmet.index(final) + 1]
@@ -245,12 +247,31 @@ class Recovery:
         return "pacemaker" if self.state.nodes.get(node) == "no pacemaker" else goal.form
 
     def _list_notes(self, goal: Goal) -> Iterator[str]:
+        if goal.name == FAILURE_CLEARED and not goal.get("repaired"):
+            yield from _describe_vain_cleanup(goal, self.state)
         if urgency := describe_urgency(goal):
             yield urgency
         yield from self._cautions.write(goal, self.state)
         yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
+
+
+def _describe_harm(goal: Goal, state: FinalState) -> dict[str, str]:
+    """Return the words for what the cluster would stop or fence at the end of maintenance mode."""
+    if goal.name != MAINTENANCE_ENDED or state.placement is None:
+        return {}
+    harm = find_harm_if_managed(state.placement, goal.get("resource"))
+    if harm is None:
+        return {}
+    reason, names = harm
+    clause = fill_placeholders(load_words().harm[reason], {"names": listing(names)})
+    return {"subject": goal.get("resource") or "its resources", "harm": clause}
+
+
+def _describe_vain_cleanup(goal: Goal, state: FinalState) -> Iterator[str]:
+    if cleared := state.vain_cleanups.get(goal.get("resource")):
+        yield fill_placeholders(load_words().caution["vain-cleanup"], {"time": clock(cleared)})
 
 
 def _choose_opening(goal: Goal, state: FinalState) -> str:

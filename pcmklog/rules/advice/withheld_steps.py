@@ -50,18 +50,15 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
         return ruling.reason
     words, goal = load_words().withheld, ruling.goal
     conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
+    wait = fill_placeholders(words["until"], {"conditions": join_clauses(conditions, "and")}) if conditions else ""
     if other := _write_for_other_manager(goal, state):
-        return " ".join([*(_write_conditions(conditions) if conditions else ()), other])
-    instruction = write_instruction(goal, follows_condition=bool(conditions))
-    if conditions:
-        instruction = continue_sentence("After that,", instruction)
-        sentences = [ruling.reason, *describe_runbook(goal, state), *_write_conditions(conditions), instruction]
+        return f"{wait} {other}".lstrip()
+    instruction = write_instruction(goal, follows_condition=bool(wait))
+    if wait:
+        sentences = [ruling.reason, *describe_runbook(goal, state), wait, continue_sentence("After that,", instruction)]
     else:
         sentences = [*describe_runbook(goal, state), instruction, ruling.reason]
     sentences.append(describe_urgency(goal))
-    if ruling.hazards:
-        clauses = join_clauses((get_entry(hazard, state).clause for hazard in ruling.hazards), "and")
-        sentences.append(fill_placeholders(words["hazard"], {"clauses": clauses}))
     guides = [guide for hazard in ruling.hazards if (guide := find_guide(hazard, state))]
     pages = " and ".join(f"`pcmklog explain {name}`" for name in dict.fromkeys(guides or [goal.name]))
     sentences.append(fill_placeholders(words["guides" if guides else "runbooks"], {"pages": pages}))
@@ -75,12 +72,3 @@ def _write_for_other_manager(goal: Goal, state: FinalState) -> str:
         return ""
     step = fill_text(sentence, list_values(goal).get)
     return continue_sentence(f"{when},", step) if (when := goal.get("when")) else step
-
-
-def _write_conditions(conditions: Sequence[str]) -> list[str]:
-    """Return a sentence for the first condition, and another sentence for all further conditions."""
-    words, (first, *others) = load_words().withheld, dict.fromkeys(conditions)
-    sentences = [fill_placeholders(words["until"], {"conditions": first})]
-    if others:
-        sentences.append(fill_placeholders(words["until-also"], {"conditions": join_clauses(others, "and")}))
-    return sentences

@@ -45,11 +45,17 @@ def _has_no_place(placement: Placement, name: str, before: Placement) -> bool:
     return placement.is_blocked(name) or (is_primary and placement.is_blocked(name, PROMOTED))
 
 
-def list_stopped_if_managed(placement: Placement, resource: str = "") -> list[str]:
-    """Return the resources that stay active, or keep their role, only because they are unmanaged, or may fence."""
+def find_harm_if_managed(placement: Placement, resource: str = "") -> tuple[str, list[str]] | None:
+    """Return the gravest reason why the cluster would stop or fence something once it manages a resource again.
+
+    The reason comes with the resources or nodes that it concerns.  Without a resource, all resources count.
+    """
     units = placement.cib.units(resource)
-    stopped = *_list_stopped_if_managed(placement.cib), *_list_orphans(placement.cib)
-    return [name for name in stopped if not units or name in units]
+    harms = {**_map_harms_if_managed(placement.cib), "deleted": [*_list_orphans(placement.cib)]}
+    for reason, names in harms.items():
+        if concerned := [name for name in dict.fromkeys(names) if not units or name in units]:
+            return reason, concerned
+    return None
 
 
 def _list_orphans(cib: Cib) -> Iterator[str]:
@@ -70,22 +76,35 @@ def list_newly_fenced(before: Placement, after: Placement) -> list[str]:
 
 
 @lru_cache(1)
-def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
+def _map_harms_if_managed(cib: Cib) -> dict[str, list[str]]:
     from pcmklog.parsers.cib.edits import apply_edits  # noqa: PLC0415 - only a bundle with a CIB needs it
 
     settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
     managed = explain_cib(apply_edits(cib, [("delete", *settings)]) or cib)
     monitors = ((name, own) for name, rsc in cib.resources.items() for own in rsc.operations if own.interval_ms)
-    failed = [name for name, own in monitors if own.on_fail in ("fence", "standby")]
-    failed += (name for name, state in managed.resources.items() if state.failed_on)
-    failed += (name for name, node in cib.nodes.items() if node.attributes.text("terminate"))
-    active = ((name, {*state.running_on}) for name, state in managed.resources.items() if name in _map_hosts(managed))
-    failed += (name for name, nodes in active if not nodes <= {*managed.open_nodes(name)})
-    return *failed, *(
-        name
-        for name, hosts in _map_hosts(managed).items()
-        if _has_no_place(managed, name, managed) or (len(hosts) > 1 and not cib.resources[name].is_cloned)
-    )
+    hosts = _map_hosts(managed)
+    return {
+        "terminate": [name for name, node in cib.nodes.items() if node.attributes.text("terminate")],
+        "on-fail": [name for name, own in monitors if own.on_fail in ("fence", "standby")],
+        "twice": [name for name, nodes in hosts.items() if len(nodes) > 1 and not cib.resources[name].is_cloned],
+        "failed": [
+            name for name, state in managed.resources.items() if state.failed_on and not _is_dead(managed, name)
+        ],
+        "misplaced": [
+            name
+            for name in hosts
+            if _has_no_place(managed, name, managed)
+            or not {*managed.resources[name].running_on} <= {*managed.open_nodes(name)}
+        ],
+    }
+
+
+def _is_dead(placement: Placement, name: str) -> bool:
+    """Return whether a monitor has only found a resource stopped, so that its recovery stops nothing."""
+    resource, state = placement.cib.resources.get(name), placement.resources[name]
+    if resource is None or resource.is_cloned or not state.failures or {*state.running_on} - {*state.failed_on}:
+        return False
+    return all(own.entry.action == "monitor" and own.entry.rc == int(NOT_RUNNING) for own in state.failures)
 
 
 def map_last_hosts(placement: Placement, logged: Mapping[str, set[str]]) -> dict[str, set[str]]:

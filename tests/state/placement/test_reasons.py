@@ -239,7 +239,7 @@ def test_a_resource_is_not_to_be_managed_again_if_that_stops_it(role, is_stopped
     placement = place(resource, "", node("a", history("db", "start")) + node("b"))
     reason = next(reason for reason in placement.reasons("db") if reason.kind == "unmanaged")
     advice = plan_lift(reason, placement)
-    assert ("Do not end maintenance" in advice) == is_stopped
+    assert ("because it would stop or demote db," in advice) == is_stopped
     assert ("is-managed --parameter-value true" in advice) != is_stopped
 
 

@@ -20,7 +20,6 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
-from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
@@ -196,7 +195,6 @@ def _make_remedy(store: Store, lapse: Finding) -> Remedy:
         "secondary",
         step,
         values,
-        find_lesson(lapse, "prevent"),
         restores=lapse.until is None and lapse.severity != "warning",
         entries=(lapse.code,),
         lapse=lapse,

@@ -363,7 +363,7 @@ def _explain_closed_nodes(case: Case) -> Iterator[Link]:
                 claim = NoPlace(role="worse", reason=reason, effect="no failover", **support)
                 lifts = [*_lift_reasons(case, blockage, [reason])] if reason.kind in (*REVERSIBLE, *DISPLACED) else []
                 if reason.kind not in REVERSIBLE:
-                    lifts = [make_remedy("closed-node", ""), *(replace(one, restores=False) for one in lifts)]
+                    lifts = [replace(one, restores=False) for one in lifts]
                 yield Link((claim,), remedies=tuple(lifts))
 
 

@@ -79,7 +79,7 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
         path=path,
         sentence=starter["cause" if proofs else "candidate"].format_map(values),
     )
-    remedy = Remedy(copy.resource, starter["step"], values, starter["prevent"], restores=False, is_proven=bool(proofs))
+    remedy = Remedy(copy.resource, starter["step"], values, restores=False, is_proven=bool(proofs))
     return Suspect(PROVEN if proofs else POSSIBLE, [_cite_boot(case, copy), at_boot], [remedy], commands=typed)
 
 

@@ -53,7 +53,7 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     is_of_network = harm.kind == "link" and hits[0].need.part not in ("process", "pid")
     is_in_force = best.end.at == inf
     if is_cause and not is_of_network and _was_superseded(verdicts):
-        yield _report_superseded(harm, verdicts, hits[0], about, values)
+        yield _report_superseded(harm, verdicts, about, values)
     elif is_of_network:
         yield _advise_network(case, harm, verdicts, failure)
     elif failure is None:
@@ -99,14 +99,11 @@ def _is_worth_checking(change: Change, hit: Hit) -> bool:
     return hit.strength > Strength.TOUCHES and change.kind != "installed"
 
 
-def _report_superseded(
-    harm: Harm, verdicts: Sequence[Verdict], hit: Hit, about: str | Finding, values: dict[str, str]
-) -> Remedy:
+def _report_superseded(harm: Harm, verdicts: Sequence[Verdict], about: str | Finding, values: dict[str, str]) -> Remedy:
     """Return the step that says when the cause was undone or changed again."""
     at = max(one.repair.at for one in verdicts if one.repair.by)
     entry = "was-undone" if _is_undone(verdicts) else "was-changed-again"
-    remedy = make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
-    return replace(remedy, prevention=get_entry(hit.change.kind).prevent)
+    return make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
 
 
 def _advise_remaining_damage(
@@ -117,7 +114,7 @@ def _advise_remaining_damage(
     hit = left.hit or first_hit
     special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
     for one in _advise_undo(failure, harm, hit):
-        remedy = replace(one, step=special.step or one.step, prevention=special.prevent or one.prevention)
+        remedy = replace(one, step=special.step or one.step)
         yield _mention_repair(_mark_missed(_offer_missing(failure, remedy, hit.change), hit), left, harm)
 
 

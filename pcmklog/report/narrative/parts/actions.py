@@ -1,10 +1,9 @@
 """Write the part "What to do": one numbered list, which begins with the steps that restore the service."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from itertools import groupby
 from typing import Any
 
-from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative.keys.types import Incident, replaces_steps
@@ -13,7 +12,6 @@ from pcmklog.report.notes.note_steps import list_noted_steps
 from pcmklog.words import COMMAND, join_in_order
 
 HEADING = "What to do"
-READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
 OPEN_WORK = "Finish the planned work:"
 LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
 WHOLE_CASE = "For all incidents:"
@@ -23,8 +21,8 @@ MAX_OPEN_WORK = 3
 class _Plan:
     """Numbers the steps of a document, and lists each of them once."""
 
-    def __init__(self, writer: Writer, labels: Mapping[str, str]) -> None:
-        self._writer, self._labels = writer, labels
+    def __init__(self, writer: Writer, labels: Mapping[str, str], postponed: Container[tuple[str, str]] = ()) -> None:
+        self._writer, self._labels, self._postponed = writer, labels, postponed
         self._numbers: dict[str, int] = {}
         self._count = 0
         self._lead = ""
@@ -35,7 +33,7 @@ class _Plan:
 
         In a sequence, a step that was listed before becomes a reference to it.
         """
-        steps = [*dict.fromkeys(steps)]
+        steps = [*dict.fromkeys(map(self._find_listed, steps))]
         if all(step in self._numbers for step in steps):
             return []
         first = self._count + 1
@@ -51,6 +49,15 @@ class _Plan:
                 items.append(make_paragraphs(plain(reference)))
         self._count = first + len(items) - 1
         return [*make_paragraphs(plain(self._introduce(subject))), Items(items, first)]
+
+    def _find_listed(self, step: str) -> str:
+        """Return the listed step that ends with this one after some condition, or else the step itself."""
+        continuation = f", {step[:1].lower()}{step[1:]}"
+        return next((listed for listed in self._numbers if listed.endswith(continuation)), step)
+
+    def select_due(self, account: Account, steps: Sequence[str]) -> list[str]:
+        """Return the steps of an incident, except one that has to wait for the steps of a later incident."""
+        return [step for step in steps if (account.incident["id"], step) not in self._postponed]
 
     def add_case_steps(self, kind: str) -> list[Block]:
         """Return an author's steps of one kind for the whole case."""
@@ -78,15 +85,34 @@ def write_actions(
 
     The steps of the `minor` incidents, which are given by their names, come last.
     """
-    plan = _Plan(writer, labels or {})
+    everyone = [*accounts, *(minor or {}).values()]
+    plan = _Plan(writer, labels or {}, _list_postponed([account.incident for account in everyone]))
     restoring, preventing = _add_steps(plan, writer, accounts)
     for name, account in (minor or {}).items():
         steps = [*account.incident["actions"], *list_tests(account), *_list_prevention(account, is_minor=True)]
-        preventing += plan.add(steps, f"For {name}:", is_sequence=bool(account.incident.get("precautions")))
+        preventing += plan.add(
+            plan.select_due(account, steps), f"For {name}:", is_sequence=bool(account.incident.get("precautions"))
+        )
     remarks = (account.incident.get("steps_remark", "") for account in accounts if account.incident["actions"])
     closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
     blocks = _join_lists([*restoring, *preventing])
     return make_section(HEADING, [*blocks, *closing] if blocks else [])
+
+
+def _list_postponed(incidents: Sequence[Incident]) -> set[tuple[str, str]]:
+    """Return the id and the last step of each incident if a later incident has that step after a repair of its own.
+
+    Otherwise a failure would be cleared before its cause is removed.  A warning is never postponed.
+    """
+    postponed: set[tuple[str, str]] = set()
+    for place, incident in enumerate(incidents):
+        own = incident["actions"]
+        if not own or own[-1] in incident.get("precautions", ()):
+            continue
+        for later in (other["actions"] for other in incidents[place + 1 :]):
+            if own[-1] in later and not {*later[: later.index(own[-1])]} <= {*own}:
+                postponed.add((incident["id"], own[-1]))
+    return postponed
 
 
 def split_actions(writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
@@ -100,10 +126,12 @@ def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tupl
     if not has_fix(writer, accounts):  # else the work could repeat the fault on a good node
         restoring += plan.add(open_work, OPEN_WORK)
     preventing = plan.add_case_steps("fix")
-    for account in accounts:
+    # The incident with the last urgent step continues, so that the list does not leave it and come back.
+    urgent = [account for account in accounts if account.incident["now"]][-1:]
+    for account in (*urgent, *(other for other in accounts if not urgent or other is not urgent[0])):
         steps = [*account.incident["fix"], *list_tests(account), *_list_prevention(account)]
         is_sequence = bool(account.incident.get("precautions"))
-        preventing += plan.add(steps, account, is_sequence=is_sequence)
+        preventing += plan.add(plan.select_due(account, steps), account, is_sequence=is_sequence)
     preventing += plan.add_case_steps("prevention")
     preventing += plan.add(open_work, LATE_WORK)
     return restoring, preventing
@@ -115,7 +143,7 @@ def _add_first_steps(plan: _Plan, accounts: Sequence[Account]) -> list[Block]:
     is_guarded = any(step in incident.get("precautions", ()) for incident in incidents for step in incident["now"])
     blocks = [] if is_guarded else plan.add_case_steps("now")
     for account in accounts:
-        blocks += plan.add(account.incident["now"], account, is_sequence=True)
+        blocks += plan.add(plan.select_due(account, account.incident["now"]), account, is_sequence=True)
     return [*blocks, *plan.add_case_steps("now")]
 
 
@@ -153,8 +181,8 @@ def _join_lists(blocks: Sequence[Block]) -> list[Block]:
 
 
 def list_tests(account: Account) -> list[str]:
-    """Return the steps that would decide between the possible causes; if no step is known, where to look."""
-    incident, report = account.incident, account.writer.report
+    """Return the steps that would decide between the possible causes."""
+    incident = account.incident
     if (
         account.is_overruled
         or replaces_steps(incident, "fix")
@@ -162,10 +190,7 @@ def list_tests(account: Account) -> list[str]:
     ):
         return []
     tests = [test for entry in incident.get("suspects", ()) if (test := entry.get("test"))]
-    has_other_step = incident["actions"] or incident.get("key_lines") or report["postmortem"]["needed"]
-    if tests or has_other_step or facts.is_excerpt(report) or account.writer.reader == "customer":
-        return [test for test in tests if test not in incident["actions"]]
-    return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
+    return [test for test in tests if test not in incident["actions"]]
 
 
 def list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:

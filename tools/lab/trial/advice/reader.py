@@ -25,6 +25,7 @@ from tools.steps import Advised, list_powered, parse_step
 
 PLACEHOLDER = re.compile(r"<[\w -]+>")
 DESCRIBED_PLACE = re.compile(r"\b[Oo]n (?:a|the) (?:node|host) (?:that|where|on which|with)\b")
+FIXED_FIRST = re.compile(r"after you have fixed its cause|must be fixed by then")
 COMMAND_S = 120
 READING_S = 3
 MAX_PLANS = 3  # for one fault
@@ -45,7 +46,7 @@ def leaves_repair_to_reader(step: PrintedStep) -> bool:
     if step.has_manual_change or not step.is_safe or DESCRIBED_PLACE.search(step.text):
         return True
     if not step.changing_commands:
-        return step.stage in {"repair", "goal"}  # a final check asks for nothing
+        return step.stage in {"repair", "goal"}
     return any(PLACEHOLDER.search(command) for command in step.changing_commands)
 
 
@@ -79,11 +80,14 @@ class Reader:
         records: list[dict[str, Any]] = []
         self.plans.append({"bundle": bundle.name, "since": self.since, "hazards": hazards, "steps": records})
         waiting = None  # the step that has left the repair to the reader, who first sees whether later commands do it
+        has_repair = any(step.stage == "repair" for step in steps)
         for step in steps:
+            record = {"text": step.text, "stage": step.stage, "typed": [], "stopped": {}, "fenced": []}
+            if not has_repair and FIXED_FIRST.search(step.text):  # without a proven cause, no other step asks for it
+                waiting = record
             if waiting is not None and step.stage in {"runbook", "goal"}:
                 self._remove_cause(waiting)
                 waiting = None
-            record = {"text": step.text, "stage": step.stage, "typed": [], "stopped": {}, "fenced": []}
             records.append(record)
             if step.is_safe:
                 self._type_step(step, record)
