@@ -6,7 +6,7 @@ of it, except the failure of a service that it cannot have reached.
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from math import inf
@@ -23,6 +23,7 @@ from pcmklog.incidents.outage_owners import (
     add_colocation_stops,
     add_timeout_outages,
     assign_outages,
+    map_stranded,
     select_shut_down,
 )
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
@@ -117,6 +118,7 @@ class History(NamedTuple):
     connections: Sequence[Outage] = ()  # the outages of the connections to remote nodes
     timeouts: Mapping[Outage, int] = MappingProxyType({})  # the outages after a start timeout, with its event
     colocation_stops: Mapping[Outage, str] = MappingProxyType({})  # each with the resource that it depends on
+    stranded: Mapping[Outage, Collection[str]] = MappingProxyType({})  # each with the nodes that could not take over
 
     def is_about_devices(self, finding: Finding) -> bool:
         """Return whether only fencing devices failed; a service that failed at the same time matters more."""
@@ -132,7 +134,9 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     connections = [row for row in list_outages(store) if row.form == "connection"]
     history = history._replace(is_device=partial(is_fence_device, store), connections=connections)
     history = history._replace(
-        timeouts=map_timeout_outages(store, outages), colocation_stops=map_colocation_stops(store, outages)
+        timeouts=map_timeout_outages(store, outages),
+        colocation_stops=map_colocation_stops(store, outages),
+        stranded=map_stranded(store, history.shut_down),
     )
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
@@ -171,7 +175,9 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     owners = [draft.owner for draft in drafts]
-    down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.connections)
+    down = assign_outages(
+        history.outages, owners, history.shut_down, history.barred, history.connections, history.stranded
+    )
     down = add_timeout_outages(down, owners, history.timeouts)
     down = add_colocation_stops(down, owners, history.colocation_stops)
     incidents = [*_point_back([*map(_Draft.finish, drafts, down, strict=False)], findings), *undated]

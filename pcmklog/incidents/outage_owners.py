@@ -1,9 +1,10 @@
 """Decide which incident each outage belongs to: at most one, and none that was over when the outage began."""
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 from operator import attrgetter
+from types import MappingProxyType
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
@@ -11,11 +12,14 @@ from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
+from pcmklog.state.nodes.away import list_nodes_away
+from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
-from pcmklog.state.resources.tables import NO_WRITES, Outage, date_by_request
+from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage, date_by_request
 from pcmklog.state.resources.waits import WAITING_S
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
@@ -50,12 +54,14 @@ def assign_outages(
     shut_down: Sequence[Outage] = (),
     barred: Sequence[Outage] = (),
     connections: Sequence[Outage] = (),
+    stranded: Mapping[Outage, Collection[str]] = MappingProxyType({}),
 ) -> list[tuple[Outage, ...]]:
     """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
     The strongest claim wins, and the rest of a group goes with the member that was claimed.  A fault is compared with
     the times of Pacemaker's operations, because these are what it caused or disturbed.  The outages of the
-    `connections` to remote nodes only show whose fault kept the services of these nodes down.
+    `connections` to remote nodes only show whose fault kept the services of these nodes down.  For `stranded`, see
+    `map_stranded`.
     """
     faults = (one for owner in owners for one in owner.faults)
     deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}
@@ -71,6 +77,7 @@ def assign_outages(
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
     book.grant(book.claim_kept_down(shut_down))
+    book.grant(book.claim_stranded(stranded))
     book.grant(book.claim_remote(map(date_by_request, connections)))
     book.grant(book.claim_split())
     book.grant(book.claim_groups())
@@ -230,6 +237,15 @@ class _Assignment:
                     (row, place) for row in shut_down if row.covers(fault.at) and row.covers(fault.at + ELECTION_S)
                 )
 
+    def claim_stranded(self, stranded: Mapping[Outage, Collection[str]]) -> Claims:
+        """Claim the outages of a shutdown for the latest fault of a node that should have taken over."""
+        faults = [(fault, place) for fault, place in reversed(self._faults) if fault.severity in GRAVE]
+        for row, nodes in stranded.items():
+            for fault, place in faults:
+                is_earlier = coalesce(fault.at, inf) <= coalesce(row.stopped, row.began)
+                if fault.node in nodes and is_earlier and not fault.resources:
+                    yield date_by_request(row), place
+
     def _list_hits(self, outage: Outage, name: str) -> list[int]:
         """Return the owners with a fault of a node or resource when an outage was noticed, the latest first."""
         noticed = coalesce(outage.noticed, outage.latest)
@@ -256,6 +272,21 @@ def select_shut_down(store: Store, outages: Sequence[Outage]) -> list[Outage]:
         for row in stopped
         if row.resource not in unknown and any(down.began <= row.began <= down.ended for down in shutdowns[row.source])
     ]
+
+
+def map_stranded(store: Store, shut_down: Sequence[Outage]) -> dict[Outage, set[str]]:
+    """Return the outages of a shutdown during which all other nodes were out of service, each with those nodes.
+
+    An outage that never ended is left out, because somebody may have shut down the whole cluster for good.
+    """
+    stranded = {}
+    for row in (row for row in shut_down if row.ended is not None and row.reason not in MOVES):
+        at = coalesce(row.stopped, row.began)
+        others = map_last_states(store).keys() - {row.source}
+        away = {away.node for away in list_nodes_away(store, at)}
+        if all(node in away or find_failed_start(store, node, until=at) for node in others):
+            stranded[row] = others
+    return stranded
 
 
 def _select(outages: Sequence[Outage], since: float, until: float, earlier: int = 0) -> Sequence[Outage]:

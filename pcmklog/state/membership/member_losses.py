@@ -101,6 +101,7 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
         for gone in list_reported_losses(store, known, formed, abrupt)
         if not has_time_between(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
         and not _never_joined(store, gone.observer, gone.peer, gone.ts)
+        and not _stayed_member(store, gone.observer, gone.peer, gone.ts)
     ]
     found += [_date_return(store, loss, by_manager=True) for loss in reported]
     return sorted(found, key=lambda loss: (loss.ts, loss.observer, loss.peer))
@@ -129,6 +130,19 @@ def _never_joined(store: Store, observer: str, peer: str, ts: float) -> bool:
     members = {name for interval in lists for name in interval.value.split(", ")}
     is_complete = bool(lists) and lists[0].since - run.began <= CONSENSUS_S
     return is_complete and peer not in members and members <= {row.name for row in store.table("node")}
+
+
+def _stayed_member(store: Store, observer: str, peer: str, ts: float) -> bool:
+    """Return whether Corosync on both nodes went on listing the other, so that only Pacemaker can have lost it."""
+    run = next(index_messaging_runs(store).list_running(peer, ts), None)
+    if run is None or run.last is None or run.last <= ts:  # the member lists may be missing from the logs
+        return False
+    for node, other in ((observer, peer), (peer, observer)):
+        lists = select_intervals(_member_lists(store)[node], ts - CONSENSUS_S, ts + CONSENSUS_S)
+        is_covered = bool(lists) and lists[-1].until >= ts + CONSENSUS_S
+        if not (is_covered and all(other in members.value.split(", ") for members in lists)):
+            return False
+    return True
 
 
 _member_lists = once(lambda store: group_intervals(store, "members"))

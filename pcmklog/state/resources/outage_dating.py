@@ -5,10 +5,12 @@ noticed, so it replaces that time where the logs have one.
 """
 
 from collections.abc import Collection, Iterator, Sequence
+from math import inf
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.service_lines import SLOW_STOP_S, Config, Moment, Period, ServiceLines
@@ -165,6 +167,7 @@ def _bound_failed_checks(store: Store, services: Sequence[Course], config: Confi
     """Widen the outages that began with an error of a monitor, because the service may have run until its stop.
 
     After a timeout, that is assumed even if no line shows that the stop found the service, unless the stop failed too.
+    If no stop reached the service before its node was fenced, it may have run until the fencing.
     """
     found = [
         (outage, service)
@@ -176,10 +179,21 @@ def _bound_failed_checks(store: Store, services: Sequence[Course], config: Confi
     timed_out = {row.event for row in operations if row.timed_out}
     clean_stops = {(row.resource, row.node, row.ts) for row in operations if row.task == "stop" and row.ok}
     for place, (outage, service) in enumerate(pair for pair in found if pair[0].onset.event not in found_stopped):
-        if outage.stopped is None:
-            continue
-        stop = Period(service.name, outage.source, outage.onset.latest, outage.stopped)
-        if place < MAX_SEARCHED and (effect := lines.find_stop(stop)):
-            outage.onset = outage.onset._replace(latest=effect.ts)
-        elif outage.onset.event in timed_out and (stop.resource, stop.node, stop.until) in clean_stops:
-            outage.onset = outage.onset._replace(latest=stop.until)
+        onset = outage.onset
+        stop = Period(service.name, outage.source, onset.latest, coalesce(outage.stopped, onset.latest))
+        is_clean, was_hung = (stop.resource, stop.node, outage.stopped) in clean_stops, onset.event in timed_out
+        has_only_failed_check = outage.stopped is None or not (is_clean or was_hung)
+        if outage.stopped is not None and place < MAX_SEARCHED and (effect := lines.find_stop(stop)):
+            outage.onset = onset._replace(latest=effect.ts)
+        elif was_hung and is_clean:
+            outage.onset = onset._replace(latest=stop.until)
+        elif has_only_failed_check and (fenced := _find_fencing_of_running_node(store, outage)) is not None:
+            outage.onset = onset._replace(latest=fenced)
+
+
+def _find_fencing_of_running_node(store: Store, outage: Downtime) -> float | None:
+    """Return when a fencing operation ended an outage's node, if that node was working until then."""
+    until = outage.ended.ts if outage.ended else inf
+    losses = (loss.onset for loss in find_node_losses(store) if loss.node == outage.source and loss.onset)
+    first = next((onset for onset in losses if outage.onset.latest <= onset.latest <= until), None)
+    return first.latest if first and first.sign == "fencing" else None
