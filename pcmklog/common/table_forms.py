@@ -168,7 +168,7 @@ FORMS: dict[str, Form] = {
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "
         "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices dated_by_last_line",
-        reactions=Names(Keys("links unless text needs_outage needs_fencing is_general")),
+        reactions=Names(Keys("links unless text needs_outage fenced is_general")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
     "ingest/time/sync/pairs.toml": Keys(pair=RECORD),

@@ -327,17 +327,29 @@ def _is_same_act(one: Verdict, other: Verdict) -> bool:
     return first.target == second.target != ANY or first.activity.subject == second.activity.subject or is_script
 
 
+def _is_proven(verdict: Verdict, harm: Harm) -> bool:
+    """Return whether a change is known to give this failure, is named by its error, or cut the failed connection.
+
+    That the failure followed the change, or ended after it was undone, only makes the change a candidate.
+    """
+    if not verdict.is_witnessed:
+        return False
+    if verdict.ties.fits:  # a change that the error names also fits
+        return True
+    blocks_traffic = harm.kind == "link" and _get_strength(verdict) is Strength.BREAKS
+    # If only one end logged the loss, the other end may have crashed instead.
+    is_loss_of_link = harm.is_confirmed or verdict.ties.repaired
+    return blocks_traffic and is_loss_of_link and verdict.ties.followed and not harm.has_gap
+
+
 def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdict]:
-    """Yield the survivors with their roles: the best is the cause if it has no equal, and enough ties."""
+    """Yield the survivors with their roles: the best is the cause if it is proven and has no equal."""
     if not survivors:
         return
-    best, strength = survivors[0], _get_strength(survivors[0])
+    best = survivors[0]
     equals = [one for one in survivors if _rank(one) == _rank(best)]
     others = [one for one in survivors if not _is_same_act(best, one)]
-    is_vital = strength is Strength.BREAKS and harm.kind != "link"
-    is_enough = best.ties.repaired or is_vital or (strength >= Strength.MAY_BREAK and harm.is_confirmed)
-    is_shown = best.ties.fits or (is_enough and best.ties.followed and not harm.has_gap)
-    is_cause = is_shown and best.is_witnessed and not any(one in others for one in equals)
+    is_cause = _is_proven(best, harm) and not any(one in others for one in equals)
     is_cause &= not harm.is_on_each or all(any(is_on(one.change, node) for one in equals) for node in harm.nodes)
     kept: list[Verdict] = []
     for one in survivors:

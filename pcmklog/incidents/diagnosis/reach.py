@@ -41,6 +41,8 @@ OLD_FILE = compile_lazily(r"\.(?:log|gz|xz|bz2|old|bak|orig|tmp|pid|lock|\d+)$|\
 PLACE = compile_lazily(r"/.+|.+[.:].*[.:].+|\d{4,5}")
 """The values that another service may have in its files: a path, an address, a host or a port."""
 FOR_FENCER = compile_lazily(r"pcmk_(?!monitor_)")  # parameters of a fence device that its start and monitor do not use
+PASSWORD_PARAMETER = compile_lazily(r"\w*passw(?:or)?d")
+FAILED_LOGIN = compile_lazily(r"(?i)\blog ?in\b|authenticat|\bunauthori[sz]ed\b")
 CONFIGURATION = compile_lazily(r"^/etc/|\.(?:conf|cnf|cfg|ini)$")
 LEADS_NOWHERE = frozenset({"blackhole", "unreachable", "prohibit"})  # types of routes
 WORD = compile_lazily(r"[\w./-]+")
@@ -174,9 +176,21 @@ def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) ->
     is_exact = need.part in entry.gives and ANY not in (need.name, change.target)
     is_named = is_text and harm.reason in OF_ANY_CHANGE and _names_file(harm, change)
     is_explained = any(explains(entry, error) and _is_about(error, change, need) for error in harm.errors)
-    if fits or word or is_exact or is_named or is_explained:
+    if fits or word or is_exact or is_named or is_explained or _gives_failure(change, need, harm):
         return Hit(Strength.FITS, change, need, word, is_explained)
     return Hit(_rate_unexplained(change, need, harm), change, need)
+
+
+def _gives_failure(change: Change, need: Need, harm: Harm) -> bool:
+    """Return whether a change is known to give this failure, although no error can name what was changed."""
+    if change.kind == "parameter":  # an error never repeats a password
+        return bool(PASSWORD_PARAMETER.fullmatch(change.detail)) and any(map(FAILED_LOGIN.search, harm.errors))
+    if harm.reason is not None:  # the error gives another reason
+        return False
+    if change.kind in ("removed", "moved"):  # a program that cannot create its log file cannot log that error either
+        return need.part == "folder" and _covers(change, need)
+    # A restart of the whole network removes the cluster's addresses from every interface.
+    return change.kind == "network-restarted" and (need.part, harm.kind) == ("carrier", "run")
 
 
 def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:

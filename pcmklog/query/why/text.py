@@ -21,7 +21,7 @@ from pcmklog.report.blocks.model import (
     make_section,
     plain,
 )
-from pcmklog.report.narrative.headings import CAUSE, EVIDENCE, IMPACT
+from pcmklog.report.narrative.headings import CAUSE, EVIDENCE, IMPACT, WHAT_HAPPENED
 from pcmklog.report.narrative.parts.actions import HEADING
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
@@ -159,8 +159,9 @@ class _Writer(AnswerWriter):
     def _write_narrative(self, narrative: Json) -> list[Block]:
         lines = [self.list_line(part["line"]) for text in narrative["evidence"] for part in text]
         possible = (*narrative["possible_causes"], *narrative["usual_causes"])
+        heading = CAUSE if narrative["is_established"] else WHAT_HAPPENED
         return [
-            *make_part(CAUSE, make_paragraphs(join_texts(*map(self.resolve, narrative["cause_sentences"])))),
+            *make_part(heading, make_paragraphs(join_texts(*map(self.resolve, narrative["cause_sentences"])))),
             *make_part(IMPACT, make_paragraphs(self.resolve(narrative["impact"]))),
             *make_section("Explanation", make_paragraphs(self.resolve(narrative["explanation"]))),
             *make_section(EVIDENCE, [Listing(lines)] if lines else []),

@@ -108,7 +108,7 @@ def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: 
 
 
 def _write_answer(account: Account) -> Iterator[Block]:
-    yield from answer.write_cause(account, quotes_proof=True)
+    yield from answer.write_cause(account)
     yield from answer.write_impact(account)
 
 

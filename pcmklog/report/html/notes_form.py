@@ -8,6 +8,7 @@ from pcmklog.report.chart.marks import MAX_MARKS
 from pcmklog.report.facts import Row
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.secret_signs import list_secret_signs
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.parts import actions
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import NOT_ESTABLISHED, NOT_FOUND
@@ -17,6 +18,7 @@ from pcmklog.report.notes.timeline_edits import QUOTATION_OPENING
 
 MAX_TITLE = 120  # characters
 WORDS = {
+    "cause": headings.CAUSE,
     "noCause": NOT_FOUND,
     "rejectedElsewhere": note_phrases.REJECTED_ELSEWHERE,
     "notEstablished": NOT_ESTABLISHED,

@@ -9,10 +9,7 @@ from pcmklog.report.blocks.model import Block, Section, Text, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html.document import Classes, format_blocks, format_text
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts import (
-    actions,
-    background,
-)
+from pcmklog.report.narrative.parts import actions
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import STATE_HEADING
 from pcmklog.report.notes.note_types import STEP_PARTS
@@ -95,13 +92,13 @@ def _mark_sentences(row: PageRow, sentences: Sentences) -> Markup:
 
 
 def list_incident_sentences(account: Account) -> Iterator[tuple[Text, str]]:
-    """Yield our sentences about an incident.  The first of the cause is replaced instead of being left out."""
+    """Yield our sentences about an incident.  The first of a proven cause is replaced instead of being left out."""
     narrative, resolve = account.narrative, account.writer.resolve
     impact = (*narrative["consequences"], *(line["reason"] for line in narrative["outages"]))
     cause = (*narrative["cause_sentences"], *narrative["factors"], *narrative["settings"])
     yield from ((resolve(prose), "own") for prose in (*impact, *cause, *narrative["doubts"]))
-    yield from ((text, "own") for text in background.list_responses(account.writer, has_times=False)[:1])
-    yield from ((resolve(prose), "own leading") for prose in narrative["cause_sentences"][:1])
+    if narrative["is_established"]:
+        yield from ((resolve(prose), "own leading") for prose in narrative["cause_sentences"][:1])
     yield from ((resolve(prose), "own of-diagnosis") for prose in narrative["risks"])
 
 

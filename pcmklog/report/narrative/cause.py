@@ -1,35 +1,47 @@
-"""Write the part "Cause": the change, the fault and the cluster's reaction, each in its own sentence.
+"""Write the part "Cause" as a chain: the change, the fault, and the cluster's reaction.
 
-No sentence says that one event led to the next, because the timeline has their order.
+If no cause is proven, the part is called "What happened", and its sentences only state what the logs record.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import describe_mechanism
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_entry, word_mechanism
+from pcmklog.report.narrative.claims import (
+    list_names,
+    word_claim,
+    word_command,
+    word_effect,
+    word_entry,
+    word_mechanism,
+)
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.course import describe_failback, describe_failed_retry, describe_return
 from pcmklog.report.narrative.failures import (
     DatedSentence,
     date_failure,
+    describe_reaction,
     describe_trigger,
-    list_course,
+    list_failure_sentences,
     list_main_failures,
+    name_dated_event,
     word_dated_title,
 )
 from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
 from pcmklog.report.narrative.prose import (
     command,
     compose,
+    drop_full_stop,
     drop_repeats,
     join_sentences,
     make_sentence,
@@ -38,7 +50,7 @@ from pcmklog.report.narrative.prose import (
     shorten_reason,
     unmarked,
 )
-from pcmklog.report.narrative.types import NOT_FOUND, Prose
+from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -47,52 +59,154 @@ from pcmklog.timeline.entry import Proof
 from pcmklog.words import NOBODY, listing
 
 MAX_CAUSES = 3
-NOT_SOUGHT = "This incident was not examined for its cause."
-AFTER_FENCING = "This fault came after the fencing, so it does not explain why a node was fenced."
 AFTER_FENCING_S = 5.0  # a fault that is logged sooner may have begun before the fencing
 SEPARATE_CAUSES = "There were separate causes."
 CHANGES = (*ACTS, concluded.EffectStands, concluded.ParameterChanged)
 """The claims whose time is when the cause came about.  Any other claim is dated by the line that revealed it."""
+NOT_SOUGHT = "This incident was not examined for its cause."
+AFTER_FENCING = "This fault came after the fencing, so it does not explain why a node was fenced."
+CLUSTER_SOFTWARE = ("corosync", "pacemaker")
+OBSTACLES = (observed.NoPlace, concluded.NodeUnavailable, concluded.RecoveryWaited)
+"""The causes that prevent a recovery.  They do not explain the failure that made the recovery necessary."""
 
 
 def list_cause_sentences(case: IncidentContext) -> list[Prose]:
-    """Return the sentences of the part: the change, the fault, and then what followed in order of time."""
-    if case.cause is None:
-        return drop_repeats(_list_open_sentences(case))
-    main, *further = _list_worded_causes(case)
-    is_several = bool(further) and has_several_harms(case.report)
-    before = [DatedSentence(coalesce(act.at, -inf), word_cause(case, act)) for act in _list_separate_acts(case)]
-    after = [*list_course(case, _list_stated_findings(case)), *_list_deciding_error(case)]
-    companions = []
-    for claim in further:
-        sentence = DatedSentence(coalesce(claim.at, -inf), word_cause(case, claim))
-        if is_several or claim.at is None:
-            companions.append(sentence.text)
-        elif isinstance(claim, CHANGES) and claim.at <= coalesce(main.at, inf):
-            before.append(sentence)
-        else:
-            after.append(sentence)
-    for trigger in describe_trigger(case):
-        (before if trigger.at <= coalesce(main.at, -inf) else after).append(trigger)
-    opening: Prose = [SEPARATE_CAUSES] if is_several else []
-    if isinstance(main, observed.ProgramLogged):  # the error alone hides that systemd was stopping other units
-        opening = join_sentences([_describe_shutdown(case), opening])
-    if follows_fencing(case):
-        companions.append([AFTER_FENCING])
-    fault = [opening, word_cause(case, main), _describe_mechanism(main), *companions]
-    return drop_repeats([*_sort(before), *fault, *_sort(after)])
+    """Return the sentences of the part "Cause" or "What happened"."""
+    return drop_repeats(_list_record(case) if case.cause is None else _list_chain(case))
 
 
-def _list_open_sentences(case: IncidentContext) -> list[Prose]:
-    """Return the sentences for an incident whose cause was not found."""
-    opening: Prose = [NOT_SOUGHT if case.report.diagnosis is None else NOT_FOUND]
-    opening = join_sentences([opening, _describe_shutdown(case)])
-    course, began = list_course(case, [case.first_failure]), date_failure(case, case.first_failure)
+def _list_record(case: IncidentContext) -> list[Prose]:
+    """Return what set the incident off, what failed, and how the service came back."""
+    began = date_failure(case, case.first_failure)
+    course = [*list_failure_sentences(case, [case.first_failure]), *describe_reaction(case)]
+    retries = [*describe_failed_retry(case)]
+    course += retries
+    failure = write_cause(case)
+    if retries:  # the usual sentence would count the retry too
+        failure = make_sentence(name_dated_event(case, case.first_failure)) or failure
     # A fencing that no finding explains counts as the first failure, although others may have come before it.
     earlier = [one for one in course if -inf < one.at < began - 1] if case.first_failure in case.fencings else []
     later = [sentence for sentence in course if sentence not in earlier]
-    failure = [write_cause(case), write_error(case)]
-    return [opening, *_sort(earlier), *failure, *_sort(later)]
+    comparison = case.report.comparison
+    has_last_lines = bool(comparison and comparison.last_lines)  # they show the error among the lines around it
+    return [
+        *_sort([*_list_triggers(case), *earlier]),
+        failure,
+        _describe_shutdown(case),
+        [] if has_last_lines else write_error(case),
+        *_sort(later),
+        describe_return(case),
+        [NOT_SOUGHT] if case.report.diagnosis is None else [],
+    ]
+
+
+def _list_chain(case: IncidentContext) -> list[Prose]:
+    """Return what was changed or done, the fault and the failure that it led to, and the reaction."""
+    main, *further = _list_worded_causes(case)
+    if further and has_several_harms(case.report):
+        return _list_separate_causes(case, [main, *further])
+    failures, reaction = list_failure_sentences(case, _list_stated_findings(case)), describe_reaction(case)
+    result = next((one for one in failures if one.failure and _explains(case, main, one.failure)), None)
+    course = [sentence for sentence in (*failures, *reaction) if sentence is not result]
+
+    before = [*_date_claims(case, _list_separate_acts(case)), *_list_triggers(case)]
+    faults = []
+    # A constraint or a fail count is the last link before the cluster's reaction.
+    for claim in (main, *sorted(further, key=lambda claim: isinstance(claim, observed.NoPlace))):
+        if isinstance(claim, CHANGES) and (claim.at is not None or claim is main):
+            before += _date_claims(case, [claim])
+        else:
+            faults.append(word_cause(case, claim))
+    if result:  # an earlier failure has only exposed the fault
+        before += (sentence for sentence in course if -inf < sentence.at < result.at - 1)
+        course = [sentence for sentence in course if sentence not in before]
+    elif isinstance(main, CHANGES):  # the mechanism refers to the change, so nothing may stand between them
+        course += (sentence for sentence in before if sentence.at > coalesce(main.at, inf))
+        before = [sentence for sentence in before if sentence not in course]
+
+    # An error alone hides that systemd was stopping other units.
+    shutdown = _describe_shutdown(case) if isinstance(main, observed.ProgramLogged) else []
+    return [
+        *_sort(before),
+        *_link_result(case, main, faults, result),
+        shutdown,
+        [AFTER_FENCING] if follows_fencing(case) else [],
+        *_sort([*course, *_quote_error(case, main, result)]),
+        [] if reaction else describe_return(case),
+    ]
+
+
+def _list_separate_causes(case: IncidentContext, causes: Sequence[AnyClaim]) -> list[Prose]:
+    """Return each cause and then the failures.  No sentence links them, because each cause explains only a part."""
+    course = [*list_failure_sentences(case, _list_stated_findings(case)), *describe_reaction(case)]
+    return [
+        [SEPARATE_CAUSES],
+        *_sort(_date_claims(case, _list_separate_acts(case))),
+        *(word_cause(case, claim) for claim in causes),
+        *_sort([*_list_triggers(case), *course, *_list_deciding_error(case)]),
+    ]
+
+
+def _list_triggers(case: IncidentContext) -> list[DatedSentence]:
+    return [*describe_trigger(case), *describe_failback(case)]
+
+
+def _date_claims(case: IncidentContext, claims: Iterable[AnyClaim]) -> list[DatedSentence]:
+    return [DatedSentence(coalesce(claim.at, -inf), word_cause(case, claim)) for claim in claims]
+
+
+def _explains(case: IncidentContext, main: AnyClaim, failure: Finding) -> bool:
+    """Return whether the diagnosis found a cause for this very failure, so that a sentence may link the two."""
+    diagnosis = case.report.diagnosis
+    if diagnosis is None or has_several_harms(case.report) or not name_dated_event(case, failure):
+        return False
+    if isinstance(main, (*OBSTACLES, *ACTS, observed.ProgramLogged, observed.Found)):
+        return False
+    if isinstance(main, concluded.EffectStands | concluded.UnitOutOfOrder):
+        affected = main.user if isinstance(main, concluded.EffectStands) else main.resource
+        if affected.lower() in CLUSTER_SOFTWARE:
+            return failure is case.first_failure and not (diagnosis.is_trigger or failure.operation)
+        is_first_use = failure is diagnosis.root and not diagnosis.is_trigger  # the change may be on shared storage
+        return bool(failure.operation) and affected in failure.resources and (failure.node == main.node or is_first_use)
+    if not failure.operation or failure.node != main.node:
+        return False
+    # If the first failure only exposed the fault, the diagnosis is about the start that followed.
+    return failure.operation == "start" if diagnosis.is_trigger else failure is diagnosis.root
+
+
+def _link_result(
+    case: IncidentContext, main: AnyClaim, faults: Sequence[Prose], result: DatedSentence | None
+) -> list[Prose]:
+    """Return the fault and how it works, followed by the failure that it explains."""
+    is_explained_by_error = _is_bare_change(main) and any(error.text for error in _list_deciding_error(case))
+    mechanism = [] if is_explained_by_error else _explain_mechanism(main)
+    if result is None or result.failure is None:
+        return [mechanism, *faults] if isinstance(main, CHANGES) else [*faults[:1], mechanism, *faults[1:]]
+    event = name_dated_event(case, result.failure)
+    if mechanism and isinstance(main, concluded.EffectStands) and describe_mechanism(main):
+        return [*faults, say("<fault>, so <event>", fault=drop_full_stop(mechanism), event=event)]
+    # The sentences on a unit's order end with what the unit provides to the resource.
+    ends_with_need = isinstance(main, concluded.UnitOutOfOrder) and bool(main.thing or main.service)
+    if ends_with_need and len(faults) == 1:
+        return [say("<fault>, so <event>", fault=drop_full_stop(faults[0]), event=event)]
+    return [*faults[:1], mechanism, *faults[1:], say("As a result, <event>", event=event)]
+
+
+def _quote_error(case: IncidentContext, main: AnyClaim, result: DatedSentence | None) -> list[DatedSentence]:
+    """Return the error if no other sentence says what was wrong.  The part "Evidence" always has it."""
+    is_only_named = isinstance(main, (*ACTS, observed.ProgramLogged, observed.Found, concluded.ParameterChanged))
+    if not (is_only_named or _is_bare_change(main)):
+        return []
+    errors = _list_deciding_error(case)
+    return [error._replace(at=-inf) for error in errors] if result else errors
+
+
+def _is_bare_change(main: AnyClaim) -> bool:
+    """Return whether a cause is a change of which only the error shows what it broke, such as an edit of a file."""
+    if not isinstance(main, concluded.EffectStands):
+        return False
+    is_about_other_path = main.need.startswith("/") and main.need != main.target and main.effect == "removed"
+    return is_about_other_path or not describe_mechanism(main)
 
 
 def _describe_shutdown(case: IncidentContext) -> Prose:
@@ -199,7 +313,7 @@ def _list_separate_acts(case: IncidentContext) -> list[AnyClaim]:
     if isinstance(case.cause, (*ACTS, concluded.EffectStands)):
         return []
     changes = (claim for claim in _list_worded_causes(case) if isinstance(claim, concluded.EffectStands))
-    credited = [change.evidence for change in changes if _credit_change(case, change)]
+    credited = [change.evidence for change in changes if _name_author(case, change)]
     return [act for act in list_acts(case)[:1] if act.evidence not in credited]
 
 
@@ -242,7 +356,7 @@ def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
         note = make_sentence(unmarked(claim.get_value("note")))
         return join_sentences([say("<opening>, <because>", opening=opening, because=because), note])
     if isinstance(claim, concluded.EffectStands):
-        return join_sentences([sentence, _credit_change(case, claim)])
+        return word_effect(claim, _name_author(case, claim))
     return sentence
 
 
@@ -256,21 +370,19 @@ def _explain_by_error(case: IncidentContext, error: observed.ProgramLogged) -> P
     return []
 
 
-def _credit_change(case: IncidentContext, change: concluded.EffectStands) -> Prose:
-    """Return who made a change, if a log identifies the user, the tool or the scheduled job."""
+def _name_author(case: IncidentContext, change: concluded.EffectStands) -> Prose:
+    """Return a clause on who made a change, if a log identifies the user, the tool or the scheduled job."""
     for act in (claim for claim in list_acts(case) if claim.evidence == change.evidence):
         if tool := TOOLS.get(getattr(act, "tool", "")):
-            return [f"{tool} made this change."]
-        if isinstance(act, observed.CommandRun) and act.user not in ANONYMOUS:
-            return say("User `<user>` did this with the command <text>", user=act.user, text=command(act.quote))
+            return [f"{tool} ran a task"]
         if isinstance(act, observed.CommandRun):
-            return say("The command was <text>", text=command(act.quote))
+            return word_command(act.user, act.quote)
         if isinstance(act, observed.HostRecorded) and act.job_command:
-            return say("A scheduled job did this with the command <text>", text=command(act.job_command))
+            return compose("a scheduled job ran <text>", text=command(act.job_command))
     return []
 
 
-def _describe_mechanism(cause: AnyClaim) -> Prose:
+def _explain_mechanism(cause: AnyClaim) -> Prose:
     """Return how the cause broke what failed, or else what the line of a finding shows."""
     if not isinstance(cause, observed.Found):
         is_restatement = bool(word_entry(cause, "mechanism"))  # the catalogue's short form of the same conclusion

@@ -100,7 +100,7 @@ def word_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
         case observed.ProgramLogged():
             return _add_time(_word_message(claim, line, node=claim.node), claim.at)
         case concluded.EffectStands():
-            return _word_effect(claim)
+            return word_effect(claim)
         case concluded.KnownProblem():
             return say("<title>", title=unmarked(f"This matches a known problem: {describe_claim(claim)}"))
         case _ if isinstance(claim, (*ACTS, observed.Observed, observed.PacemakerStarted, observed.ShutdownRequested)):
@@ -151,15 +151,18 @@ def _word_barrier(claim: observed.NoPlace) -> Prose:
     return compose(template, reason=reason)
 
 
-def _word_effect(claim: concluded.EffectStands) -> Prose:
-    """Return what a change did, with the texts of an edit."""
+def word_effect(claim: concluded.EffectStands, author: Prose | None = None) -> Prose:
+    """Return what a change did.  `author` is a clause such as "user `ops` ran `rm x`"."""
     state = _add_node(word_entry(claim, "text"), None if claim.nodes[1:] else claim.node)
     if claim.nodes[1:]:
         state = compose("<state> on `<nodes>`", state=state, nodes=claim.nodes)
+    if author:
+        state = compose("<state> when <author>", state=state, author=author)
     sentences = [_add_time(state, claim.at)]
-    if claim.new and claim.old:
+    is_edit_shown = any(not isinstance(part, str) and claim.new in part["text"] for part in author or ())
+    if claim.new and claim.old and not is_edit_shown:
         sentences.append(say("The edit replaced <old> with <new>", old=quote(claim.old), new=quote(claim.new)))
-    elif claim.new:
+    elif claim.new and not is_edit_shown:
         sentences.append(say("The edit added <new>", new=quote(claim.new)))
     if claim.is_requested and claim.role == "candidate":
         sentences.append(["The log shows the request, but not its result."])

@@ -87,7 +87,9 @@ def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cau
 def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
     """Yield the best line of a claim.  A conclusion also has its second line, which shows what it was compared with."""
     if isinstance(claim, observed.Found) and (ends := _list_sudden_ends(case, claim.finding)):
-        yield from _read_entry_lines(case, ends)
+        # The node's last line only dates the crash.  Whatever it says, a quotation here would read as the reason.
+        witnesses = (proof for proof in _read_entry_lines(case, ends) if not _is_last_line(case, ends[0], proof.line))
+        yield from witnesses
         return
     if isinstance(claim, observed.Found):
         proofs = _list_finding_proofs(case, claim)
@@ -119,6 +121,12 @@ def _list_sudden_ends(case: IncidentContext, finding: Finding) -> list[Entry]:
         return []
     ends = (entry for entry in case.entries if entry.kind in SUDDEN_ENDS and entry.node == finding.node)
     return [entry for entry in ends if abs(entry.ts - finding.at) <= SAME_ACT_S][:1]
+
+
+def _is_last_line(case: IncidentContext, end: Entry, line: Evidence) -> bool:
+    """Return whether a line is the ordinary message with which the log of a lost node ends."""
+    ordinary_lines = (case.report.read_line(proof) for proof in end.proofs if isinstance(proof, Line))
+    return line.node == end.node and line in ordinary_lines
 
 
 def _read_entry_lines(case: IncidentContext, entries: Iterable[Entry]) -> Iterator[_Proof]:

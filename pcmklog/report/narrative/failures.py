@@ -20,6 +20,7 @@ from pcmklog.report.narrative.laws import Statement, WasFenced, holds, list_quot
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import (
     add_citation,
+    compose,
     drop_full_stop,
     drop_repeats,
     join_sentences,
@@ -38,22 +39,22 @@ MAX_MESSAGES = 2  # of programs, among the contributing factors
 
 
 class DatedSentence(NamedTuple):
-    """A sentence with the time by which it is sorted."""
+    """A sentence with the time by which it is sorted, and the failure that it states."""
 
     at: float
     text: Prose
+    failure: Finding | None = None
 
 
-def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedSentence]:
-    """Return the sentences on the main failures and the reaction.  Some failures are `stated` already."""
+def list_failure_sentences(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedSentence]:
+    """Return the sentences on the main failures, apart from those that are `stated` already."""
     failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
     if case.cause is not None:
         failures = [failure for failure in failures if failure.code not in load_finding_roles()["coincidences"]]
     is_in_title = not (case.main_outages or case.fenced) and case.first_failure is not case.report.headline.finding
     if is_in_title and case.cause is not None and not case.report.headline.finding.quote:
         failures = [failure for failure in failures if failure is not case.report.headline.finding]
-    sentences = [DatedSentence(date_failure(case, failure), _describe_failure(case, failure)) for failure in failures]
-    return [*sentences, *_describe_reaction(case)]
+    return [DatedSentence(date_failure(case, one), _describe_failure(case, one), one) for one in failures]
 
 
 def date_failure(case: IncidentContext, failure: Finding) -> float:
@@ -66,11 +67,11 @@ def date_failure(case: IncidentContext, failure: Finding) -> float:
 
 
 def describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
-    """Yield the command that made the cluster stop or move a service, if the fault was already there."""
+    """Yield the command that made the cluster stop or move a service."""
     causes = {claim.evidence for claim in case.report.cause}
     commands = (one for one in case.report.first_triggers if isinstance(one, observed.CommandRun) and one.at)
     for trigger in [command for command in commands if command.evidence not in causes][-1:]:
-        if case.cause is not None and case.main_outages:
+        if case.main_outages:
             sentence = word_claim(trigger)
             checked = settle(case, Statement(sentence, list_quotations(sentence, trigger.evidence)))
             yield DatedSentence(trigger.at or -inf, checked)
@@ -123,13 +124,18 @@ def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
     is_obstacle = failure is case.report.prolonging or failure.code in load_finding_roles()["obstacles"]
     if is_obstacle and (sentence := findings.word_lesson(failure, "cause")):
         return make_sentence(sentence)
+    return make_sentence(name_dated_event(case, failure)) or word_dated_title(case, failure)
+
+
+def name_dated_event(case: IncidentContext, failure: Finding) -> Prose:
+    """Return a failure as a clause with its time; nothing if its rule has no such clause."""
     event, at = findings.word_lesson(failure, "event"), case.date_finding(failure)
     if event and (times := _list_output_times(failure)):
-        return say("<event> between <first> and <last>", event=event, first=clock(times[0]), last=clock(times[1]))
+        return compose("<event> between <first> and <last>", event=event, first=clock(times[0]), last=clock(times[1]))
     if event and at is not None:
         template = "<event> at or after <time>" if case.has_borrowed_time(failure) else "<event> at <time>"
-        return say(template, event=event, time=clock(at))
-    return make_sentence(event) or word_dated_title(case, failure)
+        return compose(template, event=event, time=clock(at))
+    return event
 
 
 def _list_output_times(failure: Finding) -> list[float]:
@@ -148,18 +154,31 @@ def word_dated_title(case: IncidentContext, failure: Finding) -> Prose:
     return say("<event> at or after <time>", event=drop_full_stop(title), time=clock(at))
 
 
-def _describe_reaction(case: IncidentContext) -> list[DatedSentence]:
+def describe_reaction(case: IncidentContext) -> list[DatedSentence]:
     """Return why the cluster reacted as it did.  The last reaction in the table is the most specific."""
     report = case.report
     decided = {told.decision.entry for told in report.decisions if told.is_shown}
     sentences = []
     for reaction in select_reactions(report.findings, decided, has_outage=bool(report.outages)):
-        if reaction.get("needs_fencing") and holds(case, WasFenced()):
+        if reaction.get("fenced") and holds(case, WasFenced()):
             fenced = min((entry.ts for entry in case.fencing_entries), default=inf)
-            sentences.append(DatedSentence(fenced, unmarked(reaction["text"])))
-        elif not (reaction.get("needs_fencing") or reaction.get("is_general")):
+            nodes = _list_fenced_for(case, reaction["links"])
+            text = say(reaction["fenced"], nodes=nodes) if nodes else unmarked(reaction["text"])
+            sentences.append(DatedSentence(fenced, text))
+        elif not (reaction.get("fenced") or reaction.get("is_general")):
             sentences.append(DatedSentence(inf, unmarked(reaction["text"])))
     return sentences[-1:]
+
+
+def _list_fenced_for(case: IncidentContext, links: Sequence[str]) -> list[str]:
+    """Return the nodes that were fenced for one of the reasons that an entry of the table of reactions lists."""
+    codes = {finding.id: finding.code for finding in case.report.findings}
+    nodes = []
+    for fencing in case.fencings:
+        is_linked = any(f"{codes.get(reason)} {fencing.code}" in links for reason in fencing.caused_by)
+        if is_linked and fencing.node and fencing.node in case.fenced:
+            nodes.append(fencing.node)
+    return nodes
 
 
 def list_factors(case: IncidentContext) -> list[Prose]:

@@ -196,12 +196,17 @@ def follows_return(store: Store, row: Outage, target: str | None) -> bool:
 
 def began_with_failback(case: IncidentContext) -> bool:
     """Return whether the outage began with an orderly stop for a move to a node that had just rejoined the cluster."""
+    return find_failback_target(case) is not None
+
+
+def find_failback_target(case: IncidentContext) -> str | None:
+    """Return the node that had just rejoined the cluster, if the outage began with a move to that node."""
     for row in (claim.outage for claim in case.main_outages[:1]):
         starts = (one.node for one in list_failures(case, case.main_outages[:1]) if one.operation == "start")
         target = next(starts, row.destination if row.reason in MOVES else None)
         if row.sign == "operation" and row.stopped is not None and target != row.source:
-            return follows_return(case.store, row, target)
-    return False
+            return target if follows_return(case.store, row, target) else None
+    return None
 
 
 def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None, *, is_plural: bool = False) -> Prose:

@@ -10,6 +10,7 @@ from functools import cached_property
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.brief import name_cause_briefly
 from pcmklog.report.narrative.cause import list_cause_sentences, write_cause
 from pcmklog.report.narrative.context import IncidentContext
@@ -19,7 +20,7 @@ from pcmklog.report.narrative.impact import list_consequences, write_impact
 from pcmklog.report.narrative.prose import join_sentences, spell
 from pcmklog.report.narrative.risks import list_incident_risks
 from pcmklog.report.narrative.title import name_harm, write_plain_title, write_title
-from pcmklog.report.narrative.types import STATE_HEADING, WORDING, Prose
+from pcmklog.report.narrative.types import NOT_FOUND, STATE_HEADING, WORDING, Prose
 from pcmklog.store import Store
 
 
@@ -73,7 +74,9 @@ class PlainNarrative:
     def brief(self) -> list[str]:
         """The paragraphs on the impact and the cause."""
         cause = self._spell(lambda case: [join_sentences(list_cause_sentences(case))])
-        return [*self.impact, *(f"Cause: {text}" for text in cause)]
+        if self.case.cause is None:
+            return [*self.impact, *(f"{headings.WHAT_HAPPENED}: {text} {NOT_FOUND}" for text in cause)]
+        return [*self.impact, *(f"{headings.CAUSE}: {text}" for text in cause)]
 
     @cached_property
     def sentences(self) -> list[str]:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, RuleStates, ServiceDown
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates, ServiceDown
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
@@ -282,7 +282,10 @@ def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
         is_the_harm = cause.finding in case.fencings and not findings.word_lesson(cause.finding, "because")
         return [] if is_the_harm else word_because(cause)
     explains_only_outage = report.diagnosis is not None and report.diagnosis.is_trigger
-    if is_of_harm or (_list_whole_outages(case) and not explains_only_outage) or explains_headline(report, cause):
+    headline = report.headline.finding
+    is_own_error = isinstance(cause, ProgramLogged) and headline is case.first_failure and cause.node == headline.node
+    explains_effect = is_of_harm or (is_own_error and bool(headline.operation)) or explains_headline(report, cause)
+    if explains_effect or (_list_whole_outages(case) and not explains_only_outage):
         return unmarked(name_main_cause(report), list_names(cause))
     return []
 

@@ -89,10 +89,10 @@ def test_a_script_may_close_everything_before_it_adds_its_exceptions():
     assert judge(LOST_LINK, run(997, "iptables -P INPUT DROP"), run(997.2, OPEN))[0] == "content"
 
 
-def test_a_rule_that_is_not_understood_is_the_cause_once_its_removal_has_brought_the_link_back():
+def test_a_rule_that_is_not_understood_is_only_a_candidate_even_if_the_link_returns_after_its_removal():
     rule = "INPUT -m statistic --mode random --probability 0.9 -j DROP"
     acts = run(997, f"iptables -A {rule}"), run(1100, f"iptables -D {rule}")
-    assert judge(replace(LOST_LINK, successes=[Success(1102, "n2")]), *acts)[0] == "cause"
+    assert judge(replace(LOST_LINK, successes=[Success(1102, "n2")]), *acts)[0] == "candidate"
     assert judge(replace(LOST_LINK, successes=[Success(1900, "n2")]), *acts)[0] == "candidate"
 
 

@@ -3,7 +3,8 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.reach import find_hit
-from tests.incidents.diagnosis.trials import fail, run
+from pcmklog.incidents.failures.harm import Success
+from tests.incidents.diagnosis.trials import fail, judge, run, set_value
 
 DENIED = "cannot open /srv/shop/data/a.db: Permission denied"
 
@@ -36,3 +37,21 @@ DENIED = "cannot open /srv/shop/data/a.db: Permission denied"
 def test_strength_of_an_effect(command, error, expected):
     hit = find_hit(run(500, command)[0], fail(error, has_spoken=False))
     assert (hit.strength.name if hit and hit.strength else None) == expected
+
+
+def test_an_edit_that_only_precedes_the_failure_is_no_cause_even_if_the_failure_ends_after_it_is_undone():
+    edit, undo = run(500, "sed -i s/red/blue/ /etc/shop/shop.conf"), run(1100, "sed -i s/blue/red/ /etc/shop/shop.conf")
+    assert judge(fail("gave up"), edit) == ["candidate"]
+    assert judge(fail("gave up", Success(1200, "n2")), edit, undo)[0] == "candidate"
+
+
+@pytest.mark.parametrize("command", ["zip -r /tmp/a.zip /etc/shop", "restic backup /etc/shop", "frob /etc/shop/x.conf"])
+def test_a_command_that_reads_or_only_names_a_path_is_no_cause(command):
+    assert judge(fail("cannot parse /etc/shop/x.conf", Success(1200, "n2")), run(990, command)) != ["cause"]
+
+
+@pytest.mark.parametrize(
+    ("error", "role"), [("Unable to connect/login to fencing device", "cause"), ("gave up", "candidate")]
+)
+def test_a_new_password_explains_only_a_failed_login(error, role):
+    assert judge(fail(error), set_value(900, "password", "old-secret", "new-secret")) == [role]

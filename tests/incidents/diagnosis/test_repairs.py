@@ -89,7 +89,7 @@ def test_a_folder_is_entered_by_its_execute_bit(command):
 def test_a_route_under_which_the_link_came_back_is_not_its_cause():
     harm = replace(LOST_LINK, successes=[Success(1016, "n2")])
     acts = run(995, "ip route del 192.0.2.0/24 dev bond0"), run(997, "ip route add 192.0.2.0/24 dev bond1")
-    assert judge(harm, *acts) == ["cause", "not repaired"]
+    assert judge(harm, *acts) == ["candidate", "not repaired"]
     assert judge(harm, run(997, "ip route add blackhole 192.0.2.1/32")) == ["cause"]
 
 

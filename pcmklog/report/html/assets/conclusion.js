@@ -86,7 +86,10 @@ class StoryWriter {
     const [row] = this.#find(`.row.${name}`);
     if (!row) return; /* The account is still packed. */
     hide([row]);
-    if (blocks.length) row.after(make("div", `row drafted ${name} ${className}`, copy(row.children[0]), make("div", "", ...blocks)));
+    const heading = copy(row.children[0]);
+    /* An author's conclusion is called "Cause" even where our own part is only the record. */
+    if (name === "of-cause" && this.#section.incident) heading.textContent = WORDS.cause;
+    if (blocks.length) row.after(make("div", `row drafted ${name} ${className}`, heading, make("div", "", ...blocks)));
   }
 
   /** Return a copy of the content of our own part, with nothing folded. @param {string} name */

@@ -106,13 +106,15 @@ class Account:
 
     @property
     def cause(self) -> list[Block]:
-        """The paragraphs of the part "Cause"."""
+        """The paragraphs of the part "Cause" or "What happened"."""
         if not self.is_overruled:
             first, *others = map(self.writer.resolve, self.narrative["cause_sentences"] or [[]])
             kept = [sentence for sentence in self.omit_withdrawn(others) if not self._repeats_title(sentence)]
             if self._repeats_title(first):
-                first = [] if self.narrative["is_established"] else plain(NOT_FOUND)
-            return make_paragraphs(join_texts(self.plain_cause if self.is_withdrawn(first) else first, *kept))
+                first = []
+            if self.is_withdrawn(first):
+                first = self.plain_cause if self.narrative["is_established"] else []
+            return make_paragraphs(join_texts(first, *kept))
         if not self.is_concluded and self.writer.reader == "engineer":
             return make_paragraphs(plain(self.incident["not_established"]))
         ours = (entry for entry in self.incident["cause"] if entry.get("basis") != NOTES)  # beside a language model's

@@ -18,8 +18,8 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import NotedParts
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.narrative.parts.background import list_responses
-from pcmklog.report.narrative.types import STATE_HEADING, OutageLine
+from pcmklog.report.narrative.parts.comparisons import write_comparisons
+from pcmklog.report.narrative.types import NOT_FOUND, STATE_HEADING, OutageLine
 from pcmklog.report.notes import authored
 from pcmklog.report.notes.withdrawal import omit_restatements, restates_any, restates_elsewhere
 from pcmklog.words import join_first
@@ -28,37 +28,32 @@ MAX_TIMES = 4  # in one cell
 MIN_TABLE_ROWS = 3  # fewer outages are sentences
 RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
 NO_FENCING_READ = "The readable part of the logs shows no fencing."
-BOOT_MARKER = "-- Boot "  # journalctl inserts this line, which is not a message
 
 
-def write_cause(account: Account, *, quotes_proof: bool = False) -> list[Block]:
-    """Return the part "Cause" after the customer's question.  Its last paragraph has what made the incident worse.
+def write_cause(account: Account) -> list[Block]:
+    """Return the part "Cause" or "What happened" after the customer's question.
 
-    `quotes_proof` is for a terminal, where the evidence is far below the first screen.
+    Its last paragraph has what made the incident worse.
     """
-    writer, narrative = account.writer, account.narrative
-    factors = account.list_unless_overruled(narrative["factors"])
-    # Next to an established cause, a customer needs the settings only if they explain why the service moved.
-    if writer.reader == "engineer" or narrative["began_with_failback"] or not account.is_established:
-        factors += account.list_unless_overruled(narrative["settings"])
-    if narrative["began_with_failback"] and not (factors or account.is_overruled):
-        factors += account.omit_withdrawn(list_responses(writer, has_times=False)[:1])
-    proof = _quote_proof(account) if quotes_proof else []
-    blocks = [*account.cause, *make_paragraphs(join_texts(proof, *factors))]
-    return [*write_question(writer, account.noted), *make_part(headings.CAUSE, blocks)]
+    heading = choose_cause_heading(account)
+    # The part "Comparisons" says this itself, but an excerpt or a status file has nothing to compare.
+    is_silent_on_cause = heading == headings.WHAT_HAPPENED and not write_comparisons(account)
+    remark = plain(NOT_FOUND) if is_silent_on_cause else []
+    blocks = [*account.cause, *make_paragraphs(join_texts(*_list_factors(account), remark))]
+    return [*write_question(account.writer, account.noted), *make_part(heading, blocks)]
 
 
-def _quote_proof(account: Account) -> Text:
-    """Return the line that shows our cause or the first failure, unless the part quotes a message or a command."""
-    narrative, brief = account.narrative, account.narrative["brief"]
-    spans = (part for sentence in narrative["cause_sentences"] for part in sentence if not isinstance(part, str))
-    if account.is_overruled or not brief["line"] or any(span["kind"] in ("quote", "command") for span in spans):
-        return []
-    lines = (part["line"] for text in narrative["evidence"] for part in text if not isinstance(part, str))
-    line = next((own for own in lines if facts.format_location(own) == facts.format_location(brief["line"])), None)
-    if line is None or not line["at"] or line["text"].startswith(BOOT_MARKER):
-        return []
-    return account.writer.cite([*plain("The log says "), account.writer.quote_line(line)], [line])
+def choose_cause_heading(account: Account) -> str:
+    """Return "Cause" for a proven cause or an author's conclusion, and "What happened" for the mere record."""
+    return headings.CAUSE if account.is_established or account.is_overruled else headings.WHAT_HAPPENED
+
+
+def _list_factors(account: Account) -> list[Text]:
+    factors = account.list_unless_overruled(account.narrative["factors"])
+    # Next to a proven cause, a customer does not need the settings that decided how the cluster reacted.
+    if account.writer.reader == "engineer" or not account.is_established:
+        factors += account.list_unless_overruled(account.narrative["settings"])
+    return factors
 
 
 def write_question(writer: Writer, noted: NotedParts) -> list[Block]:

@@ -71,12 +71,12 @@ def write_expected(writer: Writer) -> list[Block]:
     return make_section("Expected messages", make_list(map(writer.write_entry, writer.postmortem.get("expected", ()))))
 
 
-def list_responses(writer: Writer, *, has_times: bool = True) -> list[Text]:
+def list_responses(writer: Writer) -> list[Text]:
     """Return the settings behind what the cluster did outside the incidents."""
     texts = []
     for entry in writer.postmortem.get("reactions", ()):
         if entry.get("brief"):
-            time = f"{wording.format_short_time(writer.report, entry['at'])}:" if entry["at"] and has_times else ""
+            time = f"{wording.format_short_time(writer.report, entry['at'])}:" if entry["at"] else ""
             names = [setting["name"] for setting in entry.get("settings", ())]
             texts.append(writer.cite(join_texts(plain(time), writer.mark(entry["brief"], names)), entry["lines"]))
     return texts
