@@ -112,7 +112,7 @@ def test_help_and_rules_need_no_further_word(typed, taken):
 @pytest.mark.parametrize(
     ("command", "words"),
     [
-        ("bin/systemctl stop pacemaker", "stops Pacemaker first"),
+        ("bin/systemctl stop corosync", "stops Pacemaker first"),
         ("bin/systemctl restart nginx corosync.service", "stops Pacemaker first"),
         ("bin/systemctl start corosync pacemaker", "start the cluster"),
         ("sbin/shutdown -r now", "orderly shutdown"),
