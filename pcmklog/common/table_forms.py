@@ -315,7 +315,7 @@ FORMS: dict[str, Form] = {
     "state/host/commands/effects.toml": CheckedByLoader(undone_by=WORDS, opposite=WORDS, command=RECORD),
     "state/host/commands/kinds.toml": Keys(
         "unit_tool reboots starts_or_stops_unit changes_unit enables_unit clears_failures stops_cluster starts_cluster "
-        "clears_unit_failure "
+        "clears_unit_failure restarts_unit restarts_resource resets_node "
         "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks "
         "tests_configuration "
         "leaves_storage_unchanged changes_crontab suspends_guest ends_guest_suspension"

@@ -5,6 +5,7 @@ import tarfile
 
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.incidents.work_sentences import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
@@ -13,7 +14,7 @@ from pcmklog.report.markdown import postmortem
 from pcmklog.report.narrative.parts.no_incident import needs_no_action
 from pcmklog.state.procedures.work import list_work
 from tests.support.documents import fold
-from tests.support.paths import SAMPLES
+from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.reports import sample_report
 from tools.golden import render_screen
 
@@ -30,15 +31,15 @@ def read(name):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("rolling-upgrade", "to 3.0.0 in a rolling upgrade of ash and elm. Service cache was down for 11 seconds"),
-        ("reattach-upgrade", "(detach and reattach). The cluster did not manage the services for 55 seconds"),
-        ("set-up-again", "the cluster was destroyed and set up again"),
+        ("rolling-upgrade", "ash and elm left standby mode. Service cache was down for 11 seconds"),
+        ("reattach-upgrade", "lx-app03. The cluster did not manage the services for 55 seconds"),
+        ("set-up-again", "The cluster started with an empty CIB"),
         ("link-removed", "Corosync link 1 was removed. The logs show no outage"),
         ("quorum-device-removed", "the quorum device was removed"),
-        ("node-removed", "lx-app02 was removed from the cluster. Service books was down for"),
-        ("backup-loaded", "a backup was restored"),
-        ("node-readdressed", "the address of lx-app01 was changed"),
-        ("service-in-maintenance", "cache-kv was put in maintenance mode and stopped manually"),
+        ("node-removed", 'lx-app02 was removed from the cluster after "crm_node --force -R lx-app02"'),
+        ("backup-loaded", "a saved configuration took effect"),
+        ("node-readdressed", "The address of lx-app01 became 10.20.0.110"),
+        ("service-in-maintenance", "The unit of cache-kv was stopped outside the cluster on prd7b"),
         ("resource-regrouped", "status-page was down for 27 seconds. Service cache-kv was down for 17 seconds"),
     ],
 )
@@ -108,19 +109,17 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("upgrade-on-one-node", "unfinished. The logs do not show that Pacemaker 2.1.5 was upgraded on lima"),
+        ("upgrade-on-one-node", "The logs do not show that Pacemaker 2.1.5 was upgraded on lima"),
         ("backup-with-old-address", "changes ip of shop-ip from 10.20.0.50 to 10.20.0.70"),
-        ("maintenance-not-set", "ended without having been enabled"),
-        ("maintenance-set-late", "cache-kv was stopped before maintenance mode was enabled"),
         ("next-node-too-early", "prd7b was taken out of service with prd7a still stopped"),
-        ("link-removed-on-one-node", "no outage. The work is unfinished. Corosync was reloaded before lima"),
+        ("link-removed-on-one-node", "no outage. Corosync was reloaded before lima"),
         ("not-in-host-list", "prd7c was not added to pcmk_host_list of fence-pdu"),
     ],
 )
 def test_any_other_deviation_is_on_the_screen_and_gets_no_all_clear(name, said):
     _, screen = read(name)
     assert said in screen
-    assert "The cluster recorded no failure" not in screen
+    assert "The cluster recorded no failure." not in screen
 
 
 @pytest.mark.parametrize(
@@ -138,7 +137,11 @@ def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     with use_report_zone(report):
         text = fold(postmortem.render(report))
     assert text.startswith("# The cluster recorded no failure")
-    steps = "ran crm node standby elm. |", "ran crm node standby ash. |", "to 3.0.0 in a rolling upgrade of ash and elm"
+    steps = (
+        "ran crm node standby elm. |",
+        "ran crm node standby ash. |",
+        "started with Pacemaker 3.0.0 instead of 2.1.5",
+    )
     assert sorted(steps, key=text.index) == [*steps]
     assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
 
@@ -210,3 +213,11 @@ def test_only_complete_logs_without_leftovers_say_that_nothing_has_to_be_done():
     with use_report_zone(report):
         assert "nothing has to be done" in postmortem.render(report)
         assert not any(needs_no_action(Writer(own, "engineer")) for own in (left_over, lacking))
+
+
+@pytest.mark.corpus
+def test_an_unmanaged_resource_is_not_said_to_be_in_maintenance_mode():
+    (bundle,) = (corpus_folder() / "drawn4/y03").glob("*.tar*")
+    (work,) = analyze([bundle], page=False)["postmortem"]["planned_work"]
+    assert 'the cluster stopped managing ingest after "pcs resource meta ingest is-managed=false"' in work["text"]
+    assert "maintenance" not in work["text"]

@@ -14,7 +14,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.work_sentences import describe_misstep, describe_procedure, describe_step
+from pcmklog.incidents.work_sentences import describe_misstep, describe_step, describe_steps
 from pcmklog.model import Finding, Line
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry
@@ -31,13 +31,12 @@ from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.sequences.coverage import Span
 from pcmklog.store import Store
-from pcmklog.words import clock, format_iso, full_stop, list_first, natural, times, told_on
+from pcmklog.words import clock, format_iso, full_stop, list_first, listing, natural, times, told_on
 
-NO_CHOICE = ("maintenance", "standby", "reboot", "set-up", "restored")  # beside these, no maintenance mode was missing
 MODES = ("standby", *MAINTENANCES)
 NO_WORK = -1
 MAX_SERVICES = 3  # that are named in an entry
-MAX_TIMES = 3
+MAX_COMMANDS, MAX_COMMAND_CHARACTERS = 2, 120  # in one sentence; the steps of an entry have all commands
 
 
 class ToldWork(NamedTuple):
@@ -120,10 +119,13 @@ def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wor
     ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
     unobserved = _list_unobserved(store, work)
     with told_on(work.began):
-        opening = f"{_describe_period(work, ended)}, {describe_procedure(work) or 'planned work was done'}."
-        cost = [*_describe_halts(work), *_describe_cost(store, told)]
-        text = " ".join((opening, *cost, *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
-        brief = " ".join((opening, *_describe_missteps(work)))
+        period, groups = _describe_period(work, ended), _group_steps(work)
+        acts = [describe_steps(group) + _cite_commands(store, group, may_quote) for group in groups]
+        record = _write_sentences(period, [*acts, *_describe_ends(work, groups)])
+        cost = [*_describe_halts(work), *_describe_cost(store, told), *map(_describe_unobserved, unobserved)]
+        facts = [full_stop(capitalize_clause(describe_misstep(misstep))) for misstep in work.missteps]
+        text = " ".join((record, *cost, *facts))
+        brief = " ".join((_write_sentences(period, [*map(describe_steps, groups)]), *facts))
         steps = _write_steps(store, work, may_quote)
     entry: WorkEntry = {
         "procedure": work.procedure.name,
@@ -145,6 +147,49 @@ def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wor
     return entry
 
 
+def _group_steps(work: Work) -> list[list[WorkStep]]:
+    """Return the steps that an entry mentions, by their kind and in order of time."""
+    kinds = {*work.procedure.marks, *MODES, "disabled", "reboot", "stop"}
+    if work.select("stop"):  # it names the nodes
+        kinds.discard("all-stopped")
+    if work.select("reboot"):  # it includes the stop and the start
+        kinds.discard("stop")
+    groups = group_rows(work.select(*kinds), "kind").values()
+    return [[*group] for group in groups if describe_steps(group)]
+
+
+def _cite_commands(store: Store, steps: Sequence[WorkStep], may_quote: LineFilter) -> str:
+    """Return the end of a clause with the logged commands of some steps; empty if they are unknown or many."""
+    proofs = {step.command.subject: step.command.proof for step in steps if step.command}
+    if not proofs or len(proofs) > MAX_COMMANDS or max(map(len, proofs)) > MAX_COMMAND_CHARACTERS:
+        return ""
+    lines = (line for own in store.evidences([*proofs.values()], most=1) for line in own)
+    if not all(may_quote(build_evidence_row(line)) for line in lines):
+        return ""
+    return f" after {listing(f'"{command}"' for command in proofs)}"
+
+
+def _describe_ends(work: Work, groups: Sequence[Sequence[WorkStep]]) -> Iterator[str]:
+    """Yield which steps were taken back.  A maintenance has its duration instead, and a misstep says what remains."""
+    for group in reversed(groups):
+        ended = [step for step in group if _was_taken_back(work, step)]
+        if ended and group[0].kind not in MAINTENANCES and (clause := describe_steps(ended, "ended")):
+            yield clause
+    if work.procedure.is_routine and "stop" in work.procedure.lasting:
+        yield "the logs do not show a later start"
+
+
+def _was_taken_back(work: Work, step: WorkStep) -> bool:
+    """Return whether a step was undone.  A setting also ends when its resource or node is deleted."""
+    removals = {removal.proof for removal in work.select("deleted", "node-removed")}
+    return step.end_proof is not None and step.end_proof not in removals
+
+
+def _write_sentences(period: str, clauses: Sequence[str]) -> str:
+    first, *others = clauses or ["the cluster was changed"]
+    return " ".join((f"{period}, {first}.", *(f"{capitalize_clause(clause)}." for clause in others)))
+
+
 def _describe_period(work: Work, ended: float) -> str:
     """Return when the work was done.  A standby or maintenance mode that is still in force has no end time."""
     first, last = clock(work.began), clock(ended)
@@ -152,7 +197,7 @@ def _describe_period(work: Work, ended: float) -> str:
         return f"At {first}"
     if any(mark.kind in MODES and mark.until == inf for mark in work.marks):
         return f"Starting at {first}"
-    return f"From {first} to {last}"
+    return f"Between {first} and {last}"
 
 
 def _list_unobserved(store: Store, work: Work) -> list[Span]:
@@ -193,19 +238,18 @@ def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
     if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
-        yield _describe_maintenance(holds)
+        yield from _describe_maintenance(holds)
         if any(row.earliest is None and row.ended for row in merged):
             yield "Any downtime in that period is not counted."
     elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
         yield _describe_no_outage(store, told.work)
 
 
-def _describe_maintenance(holds: Sequence[WorkStep]) -> str:
+def _describe_maintenance(holds: Sequence[WorkStep]) -> Iterator[str]:
     what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
     until = max(hold.until or inf for hold in holds)
-    if until == inf:
-        return f"The cluster has not managed {what} since {clock(holds[0].ts)}."
-    return f"The cluster did not manage {what} for {spell_duration(until - holds[0].ts)}."
+    if until < inf:
+        yield f"The cluster did not manage {what} for {spell_duration(until - holds[0].ts)}."
 
 
 def _is_beside_outage(store: Store, work: Work) -> bool:
@@ -222,29 +266,6 @@ def _describe_downtime(rows: Sequence[Outage]) -> str:
     return f"{name} was {state} for {total}"
 
 
-def _describe_outcome(told: ToldWork) -> Iterator[str]:
-    if told.work.procedure.name == "edit":
-        yield "pcmklog could not determine which setting changed."
-        if token := told.work.marks[-1].new:
-            yield f"The file now has a token timeout of {token} ms."
-    if (
-        told.outages
-        and any(step.until != inf for step in told.work.select("all-stopped"))
-        and not told.work.select(*NO_CHOICE)
-    ):
-        yield "The services stopped with the cluster because maintenance mode was not set."
-    yield from _describe_missteps(told.work)
-    if begins := sorted(incident.began for incident in told.incidents if incident.began is not None):
-        subject = "Incidents" if begins[1:] else "An incident"
-        yield f"{subject} began at {list_first([*dict.fromkeys(map(clock, begins))], MAX_TIMES)}."
-
-
-def _describe_missteps(work: Work) -> Iterator[str]:
-    for opening, is_open in (("The work deviated from the usual procedure.", False), ("The work is unfinished.", True)):
-        if own := [describe_misstep(misstep) for misstep in work.missteps if misstep.is_open == is_open]:
-            yield from (opening, *(full_stop(capitalize_clause(clause)) for clause in own))
-
-
 def _write_steps(store: Store, work: Work, may_quote: LineFilter) -> list[Entry]:
     """Return the record of the work: each step and its end, with the command where a log has it."""
     rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
@@ -255,7 +276,7 @@ def _write_steps(store: Store, work: Work, may_quote: LineFilter) -> list[Entry]
             rows.setdefault((text, int(typed.ts)), (typed.ts, typed.proof))
             commands.add(text)
         rows.setdefault((describe_step(step), int(step.ts)), (step.ts, step.proof))
-        if step.end_proof is not None:
+        if step.end_proof is not None and _was_taken_back(work, step):
             rows.setdefault((describe_step(step, "ended"), int(step.last_seen)), (step.last_seen, step.end_proof))
     ordered = sorted(rows.items(), key=lambda row: row[1][0])
     proofs = store.evidences([proof for _, (_, proof) in ordered], most=1)

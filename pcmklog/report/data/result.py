@@ -4,6 +4,7 @@ import textwrap
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
 from pcmklog.report.data.types import VerdictStatus
@@ -217,15 +218,25 @@ def _name_obstacle(report: Row) -> str:
 def _name_concern(report: Row, work: Sequence[Row]) -> str:
     """Return the weightiest thing that speaks against an all-clear, where no finding is an error."""
     present = get_section(report, "present")
+    remaining = _name_deviation(report, [entry for entry in work if entry["actions"]])
+    deviation = _name_deviation(report, work)
     concerns = {
         "A service is down": any(row.get("state") in ("down", "unpromoted") for row in get_rows(present, "services")),
         "A service stopped and is not seen running again": present.get("left_down"),
-        "Planned work is unfinished": any(entry["actions"] for entry in work),
+        remaining: remaining,
         "A service was interrupted": any(row.get("services") for row in get_rows(report, "incidents")),
-        "Planned work departed from its procedure": any(entry["deviations"] for entry in work),
+        deviation: deviation,
     }
     traps = count_failed_checks(row["name"] for row in list_leading_traps(report))
     return next(filter(concerns.get, concerns), "") or _name_warnings(report) or traps
+
+
+def _name_deviation(report: Row, work: Sequence[Row]) -> str:
+    """Return the first fact that speaks against some work, such as a standby mode that was not ended."""
+    fact = next((text for entry in work for text in entry["deviations"]), "")
+    if fact and not get_rows(report, "incidents"):
+        return f"{ALL_CLEAR}, but {fact}"
+    return capitalize_clause(fact)
 
 
 def _name_warnings(report: Row) -> str:

@@ -47,7 +47,7 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
     yield from proof.write_case_evidence(writer)
     if not is_concluded:
         yield from background.write_work(writer, background.select_changes(postmortem.get("planned_work", ())))
-    yield from write_review_actions(writer, postmortem["actions"])
+    yield from write_review_actions(writer, no_incident.list_actions(writer))
     yield from _write_remarks_and_doubts(writer)
     if is_concluded or authored.is_replaced(writer, "doubts"):
         return
@@ -107,7 +107,7 @@ def _write_short_timeline(writer: Writer) -> list[Block]:
 def _write_scope_and_steps(writer: Writer) -> Iterator[Block]:
     yield from background.write_checked(writer)
     yield from background.write_limits(writer, writer.postmortem["not_covered"])
-    yield from write_review_actions(writer, writer.postmortem["actions"])
+    yield from write_review_actions(writer, no_incident.list_actions(writer))
 
 
 def _write_excerpt_steps(writer: Writer) -> Iterator[Block]:

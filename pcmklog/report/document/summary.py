@@ -142,7 +142,7 @@ def _write_without_incident(writer: Writer) -> Iterator[Block]:
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []))
     yield from proof.write_case_evidence(writer)
-    yield from write_review_actions(writer, writer.postmortem["actions"])
+    yield from write_review_actions(writer, no_incident.list_actions(writer))
     yield from authored.write_remarks(writer, writer.noted)
     yield from proof.write_case_doubts(writer)
     yield from custom_rules.write_custom_findings(writer)

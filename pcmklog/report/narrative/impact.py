@@ -16,7 +16,7 @@ from pcmklog.incidents.leftovers import lacks_services
 from pcmklog.incidents.outage_sentences import group_alike
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report.data.waits import describe_main_wait
-from pcmklog.report.narrative import findings
+from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.interruptions import describe_fencings
 from pcmklog.report.narrative.laws import Assertion, NodeCameBack, OutageHasRows, ServiceCameBack, Statement, settle
@@ -43,6 +43,8 @@ MAX_SENTENCES = 3  # on outages; the table has all
 
 def write_impact(case: IncidentContext) -> Prose:
     """Return the paragraph on the outages and the fencing operations."""
+    if error := unnoticed_errors.find_unnoticed_error(case):
+        return unnoticed_errors.write_impact(case, error)
     if not case.main_outages:
         return join_sentences([_describe_nodes_out(case), *_describe_fencing(case), *_describe_no_outage(case)])
     sentences = [*_describe_outages(case), *_describe_fencing(case), *_describe_cut_operations(case)]

@@ -12,6 +12,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
+from pcmklog.report.narrative import unnoticed_errors
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import compose, drop_repeats, say
 from pcmklog.report.narrative.types import Prose
@@ -138,6 +139,8 @@ def _describe_strays(final: FinalState) -> Iterator[Prose]:
 
 def list_incident_risks(case: IncidentContext) -> list[Prose]:
     """Return whether the fault of an incident can return.  Only a proven cause can show that."""
+    if error := unnoticed_errors.find_unnoticed_error(case):
+        return [unnoticed_errors.describe_risk(case, error)]
     return drop_repeats([_describe_recurrence(case)])
 
 

@@ -15,7 +15,7 @@ from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fau
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
 from pcmklog.model import ONLY_REPORTED, Finding
-from pcmklog.report.narrative import findings
+from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
@@ -45,6 +45,8 @@ NOTHING = TitlePart([])
 
 def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
     """Return the title, and the same without any cause."""
+    if error := unnoticed_errors.find_unnoticed_error(case):
+        return unnoticed_errors.write_title(case, error), capitalize(findings.name_event(error))
     (effect, _), word, (reason, _) = _choose_parts(case)
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)

@@ -59,7 +59,6 @@ class Procedure(NamedTuple):
 
     name: str
     text: str
-    clause: str
     marks: tuple[str, ...]
     before: tuple[str, ...] = ()
     within: tuple[str, ...] = ()

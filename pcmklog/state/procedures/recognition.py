@@ -5,11 +5,10 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
-from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Procedure, Work, WorkStep, load_procedures
+from pcmklog.state.procedures.model import SLACK_S, Procedure, Work, WorkStep, load_procedures
 
 NEAR_S = 600.0  # from one step of a procedure to the next
 SAME_WINDOW_S = 3 * 86400.0  # a standby or the like that began earlier was not meant for this work
-LATE_S = 120.0  # from a stop to the maintenance that was meant for it
 
 ByKind = Mapping[str, Sequence[WorkStep]]
 
@@ -23,17 +22,10 @@ def recognise_work(steps: Iterable[WorkStep]) -> list[Work]:
         free = [step for kind in procedure.marks for step in by_kind.get(kind, ()) if step not in taken]
         free = [step for step in free if not (procedure.needs_end and step.until == inf)]
         parts = [_gather_steps(procedure, mark, by_kind, taken) for mark in sorted(free, key=attrgetter("ts"))]
-        for work in _join_parts(part for part in parts if _has_needed_steps(part)):
+        for work in _join_parts(part for part in parts if all(map(part.select, procedure.needs))):
             found.append(work)
             taken.update(work.steps)
     return sorted(found, key=attrgetter("began"))
-
-
-def _has_needed_steps(part: Work) -> bool:
-    """A maintenance that came late does not count."""
-    return all(
-        any(step.ts <= part.marks[0].ts + SLACK_S for step in part.select(kind)) for kind in part.procedure.needs
-    )
 
 
 def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: set[WorkStep]) -> Work:
@@ -56,18 +48,7 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
             fitting = [step for step in near if _is_about_same(step, mark)]
             nearest = min(fitting, key=lambda step: abs(step.ts - mark.ts), default=mark)
             own += (step for step in fitting if abs(step.ts - nearest.ts) <= SLACK_S or step.node)
-    return Work(procedure, (*own, *_find_late_maintenance(own, by_kind, taken)))
-
-
-def _find_late_maintenance(own: Sequence[WorkStep], by_kind: ByKind, taken: set[WorkStep]) -> Iterator[WorkStep]:
-    """Yield the sign that a stop outside of a maintenance was meant to be in one: that came late, or only its end."""
-    stops = [step for step in own if step.kind in ("stop", "by-hand")]
-    if stops and all(step.kind not in MAINTENANCES for step in own):
-        first, last = min(step.ts for step in stops), max(step.last_seen for step in stops)
-        for kind in (*MAINTENANCES, "idle-end"):
-            is_forgotten = kind == "idle-end" or stops[0].kind == "by-hand"
-            until = last + LATE_S if is_forgotten else min(last, first + LATE_S)
-            yield from (step for step in by_kind.get(kind, ()) if first < step.ts <= until and step not in taken)
+    return Work(procedure, tuple(own))
 
 
 def _encloses(outer: WorkStep, inner: WorkStep) -> bool:

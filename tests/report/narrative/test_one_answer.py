@@ -79,10 +79,10 @@ def test_a_paste_gets_no_all_clear_however_long_its_configuration_is(tmp_path):
         (WHOLE, [], ALL_CLEAR, "healthy"),
         (WHOLE | {"bundle": {"is_excerpt": True}}, [], TOO_FEW_LINES, "healthy"),
         (WHOLE | {"sources": [{"role": "status"}]}, [], WITHOUT_LOGS, "healthy"),
-        (WHOLE, UNFINISHED, "Planned work is unfinished", "warned"),
+        (WHOLE, UNFINISHED, f"{ALL_CLEAR}, but n1 is in standby", "warned"),
         (WARNED, [], "No serious fault found: 1 warning", "warned"),
         (LINK_DOWN, [], "A cluster link is down: 1 warning", "warned"),
-        (WARNED, UNFINISHED, "Planned work is unfinished: 1 warning", "warned"),
+        (WARNED, UNFINISHED, f"{ALL_CLEAR}, but n1 is in standby: 1 warning", "warned"),
         (WARNED | {"incidents": [{"services": [{}]}]}, [], "A service was interrupted: 1 warning", "warned"),
     ],
 )

@@ -3,12 +3,15 @@
 Nearness in time alone never makes a trigger or a cause.
 """
 
+import posixpath
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import (
@@ -22,7 +25,10 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyFound,
 )
 from pcmklog.incidents.failures.footprints import load_footprints
+from pcmklog.incidents.failures.subjects import is_operation, names_program
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Line
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import list_program_names
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.changes import WORD
@@ -30,7 +36,9 @@ from pcmklog.state.config.origins import find_next_change, find_origin, narrow_c
 from pcmklog.state.history.change import is_on
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.activities import Activity, read_activities, read_effects
+from pcmklog.state.host.boots.shutdowns import SLACK_S as SHUTDOWN_SLACK_S
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.creation import is_setup
@@ -131,6 +139,59 @@ def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:
     claims = find_last(question.at, question.role, "stops_cluster", "reboots")
     claims += find_last(question.restarted, "before", "starts_corosync") if question.restarted else ()
     return Link(tuple(claims))
+
+
+def find_forced_reset(case: Case, question: WhyFound) -> Link | None:
+    """Return the command that ends a machine at once, if it was run on a node just before that node went down."""
+    finding = question.finding
+    is_end_of_node = finding.code in load_finding_roles()["dated_by_last_line"] and finding.variant != "pacemakerd"
+    if not (is_end_of_node or finding.variant == "sysrq") or finding.node is None or finding.at is None:
+        return None
+    # The finding may be dated by the last line of the cluster's own logs, so the command can be later than that.
+    until = min(finding.at + REACTION_S, finding.until or inf)
+    typed = read_typed_commands(case.store, finding.at - REACTION_S, until + SLACK_S, {finding.node})
+    if (reset := next((one for one in typed if is_command_of_kind(one.subject, "resets_node")), None)) is None:
+        return None
+    values = {"node": finding.node, "command": reset.subject}
+    cause = conclude(
+        "forced-reset",
+        cite("inferred", reset.proof, reset.ts, finding.node),
+        "cause",
+        node=finding.node,
+        command=reset.subject,
+    )
+    return Link(
+        (cause, cite_activity(reset, "cause", "inferred")),
+        remedies=(make_remedy("forced-reset", finding.node, values),),
+    )
+
+
+def find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
+    """Return that systemd stopped the scope of a resource in a shutdown, if a monitor or a stop then failed."""
+    finding = question.finding
+    if not is_operation(finding) or finding.operation not in ("monitor", "stop", "demote") or finding.at is None:
+        return None
+    if (shutdown := find_host_shutdown(case.store, finding.node, finding.at)) is None:
+        return None
+    resource = strip_instance(finding.resources[0])
+    names = _list_scope_names(case, resource, finding.at)
+    for step in read_unit_changes(case.store, finding.node, shutdown.began - SHUTDOWN_SLACK_S, finding.at + SLACK_S):
+        words = {posixpath.basename(word) for word in (step.unit.removesuffix(".scope"), *step.description.split())}
+        if step.action == "stopping" and step.unit.endswith(".scope") and not names.isdisjoint(words):
+            support = cite("inferred", step.proof, step.ts, step.node)
+            cause = conclude("scope-stopped", support, "cause", unit=step.unit, node=step.node, resource=resource)
+            return Link((cause,), remedies=(make_remedy("scope-stopped", finding, dict(cause.values)),))
+    return None
+
+
+def _list_scope_names(case: Case, resource: str, at: float) -> set[str]:
+    """Return the names by which a scope shows that it runs a resource: those of the resource and of its programs."""
+    cib = case.load_cib(at)
+    if cib is None or (config := cib.resources.get(resource)) is None:
+        return {resource}
+    parameters = (name for name in config.parameters if names_program(config.agent_type, name))
+    programs = (posixpath.basename(config.parameters.text(name)) for name in parameters)
+    return {resource, *list_program_names(config.agent_type), *programs}
 
 
 def advise_on_unknown_stop(case: Case, question: WhyFound) -> Link | None:

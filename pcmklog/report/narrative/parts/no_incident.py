@@ -7,6 +7,7 @@ from pcmklog.report.blocks.model import (
     Block,
     Text,
     join_texts,
+    list_texts,
     make_paragraphs,
     make_part,
     plain,
@@ -20,7 +21,9 @@ from pcmklog.report.narrative.keys.types import has_disputing_part
 from pcmklog.report.narrative.parts import answer, background
 from pcmklog.report.notes import authored
 from pcmklog.report.notes.withdrawal import omit_restatements
+from pcmklog.state.resources.restarts import NO_ERROR
 
+MAX_RESTARTS = 3
 NOTHING_TO_DO = "According to these logs, nothing has to be done."
 
 
@@ -63,7 +66,23 @@ def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
     narrative = writer.postmortem["narrative"]
     requests = omit_restatements(map(writer.resolve, narrative["requests"]), writer.edited_entries)
     impact = answer.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
-    return make_paragraphs(join_texts(*requests)), impact, writer.resolve(narrative["final_state"])
+    happened = [*make_paragraphs(join_texts(*requests)), *_quote_last_lines(writer)]
+    return happened, impact, writer.resolve(narrative["final_state"])
+
+
+def _list_manual_restarts(writer: Writer) -> list[facts.Row]:
+    return [finding for finding in writer.findings.values() if finding.get("variant") == NO_ERROR]
+
+
+def _quote_last_lines(writer: Writer) -> Iterator[Block]:
+    """Yield what the program of a resource last logged before an operator restarted it or cleaned it up."""
+    for finding in _list_manual_restarts(writer)[-MAX_RESTARTS:]:
+        _command, *lines = finding["evidence"]
+        remark = "These are its program's last messages before that command:"
+        if not lines:
+            remark = "The logs have no earlier message of its program."
+        yield from make_paragraphs(writer.mark(f"{finding['title']} {remark}"))
+        yield from list_texts(writer.cite([writer.quote_line(line)], [line]) for line in lines)
 
 
 def write_opening(writer: Writer) -> Iterator[Block]:
@@ -89,11 +108,18 @@ def needs_no_action(writer: Writer) -> bool:
     # A time range hides the rest of the logs, and the author of notes may know more than the logs show.
     if facts.get_section(report, "window") or writer.noted or is_disputed(writer):
         return False
+    if _list_manual_restarts(writer):  # the operator may have seen a failure that no log shows
+        return False
     narrative = postmortem["narrative"]
     has_unrequested_events = bool(postmortem.get("other_events")) and not narrative["title"]
     lacks_files = any(row["kind"] != "clock" for row in facts.get_rows(report, "lacks"))
     has_gaps = lacks_files or bool(background.select_unusual_limits(writer))
     return not (narrative["risks"] or has_unrequested_events or has_gaps or _has_open_work(writer))
+
+
+def list_actions(writer: Writer) -> list[str]:
+    """Return the steps of a report without an incident."""
+    return [] if needs_no_action(writer) else writer.postmortem["actions"]
 
 
 def _has_open_work(writer: Writer) -> bool:

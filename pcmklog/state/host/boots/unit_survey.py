@@ -86,7 +86,7 @@ def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
             if job.key not in steps or (job.step.unit and not steps[job.key].unit):
                 steps[job.key] = _add_name(store, job.step)
         lines = {line.proof: line for window in windows if jobs for line in read_lines(store, place, *window)}
-        programs = {job.key: _list_programs(store, steps[job.key]) for job in jobs}
+        programs = {job.key: list_unit_programs(store, steps[job.key].node, steps[job.key].unit) for job in jobs}
         for key, own in attribute_lines(store, sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
             messages[key] += own
     owned = {mount.key for own in mounts.values() for mount in own}
@@ -151,7 +151,7 @@ def _describe(
         texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point
     texts += (UnitText("mount", mount.mount_point, mount.step.proof) for mount in mounts)
     texts.append(UnitText("description", step.description, step.proof))
-    programs = {*_list_programs(store, step), *(line.program for line in messages)}
+    programs = {*list_unit_programs(store, step.node, step.unit), *(line.program for line in messages)}
     return SurveyedUnit(key, step, tuple(texts), frozenset(programs))
 
 
@@ -163,10 +163,10 @@ def _list_actions(store: Store, node: str, unit: str) -> Iterator[UnitText]:
             yield UnitText("file", value, proof)
 
 
-def _list_programs(store: Store, step: UnitChange) -> set[str]:
+def list_unit_programs(store: Store, node: str, unit: str) -> set[str]:
     """Return the names under which a unit's programs probably log."""
-    names = {step.unit.rpartition(".")[0].partition("@")[0]}
-    for key, value, _ in read_unit_settings(store, step.node, step.unit):
+    names = {unit.rpartition(".")[0].partition("@")[0]}
+    for key, value, _ in read_unit_settings(store, node, unit):
         if key == "SyslogIdentifier":
             names.add(value)
         elif key.startswith("Exec"):

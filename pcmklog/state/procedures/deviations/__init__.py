@@ -31,7 +31,7 @@ CHECKS: Mapping[str, Check] = {
     "same-releases": order.find_nodes_not_upgraded,
     "one-at-a-time": order.find_overlap,
 }
-OF_ALL_WORK: tuple[Check, ...] = (order.find_unguarded_stop, order.find_early_end, order.find_open_steps)
+OF_ALL_WORK: tuple[Check, ...] = (order.find_early_end, order.find_open_steps)
 
 
 def find_missteps(inspection: Inspection) -> list[Misstep]:

@@ -60,16 +60,6 @@ def find_early_end(inspection: Inspection) -> Iterator[Misstep]:
                 yield Misstep("maintenance-ended-early", end.ts, end.proof, values, (*out,), end, is_open=False)
 
 
-def find_unguarded_stop(inspection: Inspection) -> Iterator[Misstep]:
-    """Yield that the work has a maintenance, or the end of one, and that its first stop came outside of it."""
-    work = inspection.work
-    stops, guards = work.select("stop", "by-hand"), work.select(*MAINTENANCES) or work.select("idle-end")
-    if stops and guards and guards[0].ts > stops[0].ts + SLACK_S:
-        kind = "maintenance-not-set" if guards[0].kind == "idle-end" else "maintenance-set-late"
-        values = {"stopped": stops[0].subject or f"the cluster on {stops[0].node}"}
-        yield Misstep(kind, stops[0].ts, guards[0].proof, values, is_open=False)
-
-
 def date_return(inspection: Inspection, hold: WorkStep) -> float:
     """Return when the node of a standby or a stop could run services again."""
     own = (away for away in read_absences(inspection.store) if away.node == hold.node and hold.covers(away.left))

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
-from typing import TYPE_CHECKING
 
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.attributes.properties import list_changes
@@ -11,19 +10,11 @@ from pcmklog.state.config.properties import is_on
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import (
-    STARTUP_S,
-    load_cib_before,
     name_node,
 )
-from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.store import Store
 
-if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib
-
-MAX_IDLE_ENDS = 12  # each needs a CIB parsed
-MAINTENANCE = ("maintenance", "maintenance-mode")
-HOLDS = (*MAINTENANCE, "standby", "is-managed", "target-role")
+HOLDS = ("maintenance", "maintenance-mode", "standby", "is-managed", "target-role")
 Switch = tuple[WorkStep, bool]
 """A hold, and whether it was set or ended."""
 
@@ -31,9 +22,8 @@ Switch = tuple[WorkStep, bool]
 def list_holds(
     store: Store, changes: Sequence[Change], structure: Sequence[WorkStep], renames: Sequence[WorkStep]
 ) -> list[WorkStep]:
-    """Return each hold with its end, and the ends of holds that were not set."""
-    holds = _join_switches([*list_switches(store, changes), *_end_holds(structure)], renames)
-    return [*holds, *_list_idle_ends(store, changes, holds)]
+    """Return each hold with its end."""
+    return _join_switches([*list_switches(store, changes), *_end_holds(structure)], renames)
 
 
 def list_switches(store: Store, changes: Sequence[Change]) -> Iterator[Switch]:
@@ -88,27 +78,3 @@ def _join_switches(switches: Iterable[Switch], renames: Sequence[WorkStep]) -> l
             end = next((other.ts for other in renames if other.old == step.subject and other.ts >= step.ts), step.ts)
             over.append(hold._replace(until=end, end_proof=step.proof))
     return [*over, *held.values()]
-
-
-def _list_idle_ends(store: Store, changes: Sequence[Change], holds: Sequence[WorkStep]) -> Iterator[WorkStep]:
-    """Yield the attempts to end a maintenance that was not set."""
-    tries = [
-        WorkStep(change.ts, "idle-end", change.proof)
-        for change in changes
-        if [(value.name in MAINTENANCE, value.is_added, parse_bool(value.new or "")) for value in change.values]
-        == [(True, True, False)]
-    ]
-    commands = list_commands(store, "idle-end", -inf, inf)
-    tries += (WorkStep(command.ts, "idle-end", command.proof, command=command) for command in commands)
-    for step in tries[-MAX_IDLE_ENDS:]:
-        own = (hold for hold in holds if hold.kind in ("maintenance", "unmanaged"))
-        if not any(hold.ts <= step.ts <= (hold.until or inf) + STARTUP_S for hold in own):
-            cib = load_cib_before(store, step.ts)
-            if cib and not _has_maintenance(cib):
-                yield step
-
-
-def _has_maintenance(cib: Cib) -> bool:
-    sets = *(node.attributes for node in cib.nodes.values()), *(resource.meta for resource in cib.resources.values())
-    is_partly = any(values.flag("maintenance") or not values.flag("is-managed", default=True) for values in sets)
-    return is_partly or cib.properties.flag("maintenance-mode")

@@ -1,24 +1,23 @@
-"""The services that somebody stopped by hand in a maintenance, or just before one."""
+"""The services that somebody stopped by hand in a maintenance."""
 
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.state.procedures.model import WorkStep
+from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, WorkStep
 from pcmklog.state.resources.outside.actions import find_outside_stop
 from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Store
 
-EARLY_S = 120.0  # by which a stop may precede the maintenance that was meant for it
 MAX_HOLDS = 20  # the latest are examined
 
 
 def list_service_steps(store: Store, steps: Sequence[WorkStep]) -> Iterator[WorkStep]:
     """Yield the stops of units outside the cluster, other than those of a node's shutdown."""
-    holds = [step for step in steps if step.kind in ("maintenance", "unmanaged", "idle-end")][-MAX_HOLDS:]
+    holds = [step for step in steps if step.kind in MAINTENANCES][-MAX_HOLDS:]
     if not holds:
         return
     nodes, index = [node.name for node in store.table("node")], index_unit_steps(store)
-    near = {row for hold in holds for row in index.between(nodes, hold.ts - EARLY_S, hold.until or hold.ts)}
+    near = {row for hold in holds for row in index.between(nodes, hold.ts - SLACK_S, hold.until or hold.ts)}
     for row in (row for row in near if row.kind == "unit.stopping"):
         resources = [name for name, units in map_units(store).items() if row.unit in units]
         is_shutdown = any(step.kind == "stop" and step.node == row.node and step.covers(row.ts) for step in steps)
