@@ -1,4 +1,4 @@
-"""Arrange the summary for a terminal.  It has the parts of the post-mortem in the same order."""
+"""Arrange the complete text report.  It has the parts of the post-mortem in the same order."""
 
 from collections.abc import Iterator, Sequence
 
@@ -22,6 +22,7 @@ from pcmklog.report.narrative.keys.types import make_entry
 from pcmklog.report.narrative.parts import (
     answer,
     background,
+    custom_rules,
     environment,
     guidance,
     lacks,
@@ -41,8 +42,8 @@ TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "he
 MAX_EXPLAINED = 4  # of several incidents; the table and the steps cover all
 
 
-def build_summary(report: Report, *, details: bool = False) -> Document:
-    """Return the summary.  `details` is for a reader without the HTML report, who gets the leads separately."""
+def build_full_text(report: Report, *, details: bool = False) -> Document:
+    """Return the text report.  `details` is for a reader without the HTML report, who gets the leads separately."""
     writer = Writer(report, "engineer", repeats_date=False)
     postmortem, accounts = writer.postmortem, list_accounts(writer)
     tone = TONES.get(postmortem["mood"], "strong")
@@ -58,7 +59,7 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
             *authored.write_statements(writer),
         ]
         blocks += review.write_review(writer, is_complete=details, has_requests=not excerpt.is_pasted(writer))
-        blocks += _write_time_remarks(writer)
+        blocks += [*custom_rules.write_custom_findings(writer), *_write_time_remarks(writer)]
         return Document(title, [*blocks, *_close(writer, title)], tone)
     main, small = split_accounts(accounts)
     title = end_sentence(main[0].title)
@@ -72,6 +73,7 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     else:
         body, result = [*_write_single(main[0], small, details=details)], title
     closing = [
+        *custom_rules.write_custom_findings(writer, accounts),
         *_write_background(writer, accounts, details=details),
         *guidance.write_hints(writer, accounts, details=details),
     ]

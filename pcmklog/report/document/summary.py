@@ -13,8 +13,6 @@ from pcmklog.report.blocks.model import (
     ListedLine,
     Text,
     end_sentence,
-    make_paragraphs,
-    make_part,
     make_section,
 )
 from pcmklog.report.blocks.writer import Writer
@@ -41,7 +39,6 @@ from pcmklog.report.narrative.parts.actions import write_actions, write_review_a
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.notes import authored
 
-NOW = "Now"  # the header says when the logs end
 MAX_LISTED_INCIDENTS = 12
 MAX_QUOTED_CHARACTERS = 160  # with its citation, a line of evidence then takes at most two lines of a wide terminal
 
@@ -51,7 +48,7 @@ def build_summary(report: Report) -> Document:
     writer = Writer(report, "engineer", repeats_date=False)
     has_no_timeline = excerpt.has_account(writer) or facts.is_excerpt(report) or facts.has_no_logs(report)
     if has_no_timeline:  # the complete text is then short, and explains each line of the input
-        return full_text.build_summary(report)
+        return full_text.build_full_text(report)
     accounts = list_accounts(writer)
     body = _write_incidents(writer, accounts) if accounts else _write_without_incident(writer)
     blocks = [
@@ -80,7 +77,7 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
         yield from _list_incidents(writer, listed)
     yield from answer.write_cause(main)
     yield from answer.write_impact(main)
-    yield from _write_state(writer, answer.describe_final_state(writer, accounts))
+    yield from answer.write_final_state(writer, answer.describe_final_state(writer, accounts), is_brief=True)
     yield from answer.write_noted_state(main) if has_several else ()
     yield from answer.write_risks(writer, [main])
     yield from answer.write_attribution(main)
@@ -95,7 +92,7 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
         yield from proof.write_case_doubts(writer)
     yield from custom_rules.write_custom_findings(writer, advised)
     yield from () if main.has_noted_impact else other_incidents.summarize_interruptions(writer)
-    yield from proof.write_other_events(writer)
+    yield from proof.write_other_fencings(writer)
     yield from background.write_work(writer, background.select_unfinished(writer.postmortem.get("planned_work", [])))
     yield from background.write_notes(writer, headings.ALSO_NOTED, _select_notes(writer, writer.postmortem["notes"]))
 
@@ -105,10 +102,6 @@ def _list_incidents(writer: Writer, listed: Sequence[Account]) -> Iterator[Block
     yield from authored.write_byline(writer)
     yield from proof.write_case_evidence(writer)
     yield from overview.list_incidents_briefly(writer, listed)
-
-
-def _write_state(writer: Writer, state: Text) -> list[Block]:
-    return make_part(NOW, authored.choose_part(writer, writer.noted, "state", make_paragraphs(state)))
 
 
 def _write_support(account: Account) -> Iterator[Block]:
@@ -127,6 +120,9 @@ def _write_support(account: Account) -> Iterator[Block]:
 
 def _select_evidence(account: Account) -> list[ListedLine]:
     """Return the lines of the evidence, shortened.  A message that several nodes logged is quoted once."""
+    comparisons = account.narrative.get("comparisons")
+    if comparisons and comparisons["last_lines"] and not account.is_established:
+        return []  # without a cause, the evidence only repeats those lines and the result of the operation
     by_message: dict[str, ListedLine] = {}
     for line in account.list_evidence_lines():
         by_message.setdefault(line.text, line._replace(text=wording.shorten(line.text, MAX_QUOTED_CHARACTERS)))
@@ -135,7 +131,7 @@ def _select_evidence(account: Account) -> list[ListedLine]:
 
 def _write_without_incident(writer: Writer) -> Iterator[Block]:
     yield from no_incident.write_opening(writer)
-    yield from no_incident.write_answer(writer)
+    yield from no_incident.write_answer(writer, is_brief=True)
     yield from authored.write_byline(writer)
     yield from authored.write_statements(writer)
     yield from background.write_notes(writer, headings.FINDINGS, _select_notes(writer, review.select_findings(writer)))

@@ -12,7 +12,7 @@ def render(report: Report, colour: bool = False, width: int = WIDTH, *, details:
 
     `details` is for readers without the HTML report: they also get related events and what was not covered.
     """
-    return render_document(full_text.build_summary(report, details=details), width, colour=colour)
+    return render_document(full_text.build_full_text(report, details=details), width, colour=colour)
 
 
 def render_short(report: Report, width: int = WIDTH, *, colour: bool = False) -> str:

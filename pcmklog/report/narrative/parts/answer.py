@@ -134,9 +134,10 @@ def describe_final_state(writer: Writer, accounts: Sequence[Account]) -> Text:
     return join_texts(*(writer.resolve(account.narrative["final_state"]) for account in accounts[:1]), *down)
 
 
-def write_final_state(writer: Writer, state: Text) -> list[Block]:
-    """Return the part "State at the end of the logs"."""
-    return _label_state(writer, authored.choose_part(writer, writer.noted, "state", make_paragraphs(state)))
+def write_final_state(writer: Writer, state: Text, *, is_brief: bool = False) -> list[Block]:
+    """Return the part "State at the end of the logs".  The summary has that time in its header, and says "Now"."""
+    blocks = authored.choose_part(writer, writer.noted, "state", make_paragraphs(state))
+    return make_part(headings.NOW, blocks) if is_brief else _label_state(writer, blocks)
 
 
 def write_noted_state(account: Account) -> list[Block]:

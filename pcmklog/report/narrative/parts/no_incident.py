@@ -51,13 +51,13 @@ def _has_answer(writer: Writer) -> bool:
     return is_whole and bool(writer.postmortem.get("narrative", {}).get("final_state"))
 
 
-def write_answer(writer: Writer) -> Iterator[Block]:
+def write_answer(writer: Writer, *, is_brief: bool = False) -> Iterator[Block]:
     """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
     requests, impact, state = _write_own_answer(writer) if _has_answer(writer) else ([], [], [])
     yield from answer.write_question(writer, writer.noted)
     yield from make_part(headings.WHAT_HAPPENED, authored.choose_part(writer, writer.noted, "cause", requests))
     yield from make_part(headings.IMPACT, authored.choose_part(writer, writer.noted, "impact", impact))
-    yield from answer.write_final_state(writer, state)
+    yield from answer.write_final_state(writer, state, is_brief=is_brief)
     yield from answer.write_risks(writer, []) if _has_answer(writer) or "risks" in writer.noted else ()
 
 

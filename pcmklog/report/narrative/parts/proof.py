@@ -22,6 +22,7 @@ from pcmklog.report.notes import authored
 
 UNPROVEN = ("This may be the cause, but it is not proven:", "These may be causes, but none of them is proven:")
 UNLINKED = "It is not known whether the following is related to the incident:"
+OTHER_FENCINGS = "Other fencing operations"
 
 
 def write_timeline(account: Account) -> list[Block]:
@@ -36,8 +37,14 @@ def write_other_events(writer: Writer) -> list[Block]:
     """Return the timeline of a bundle without an incident, or else the episodes of fencing outside the incidents."""
     events = writer.postmortem.get("other_events", [])
     if writer.postmortem["incidents"]:
-        return _write_events(writer, "Other fencing operations", events)
+        return _write_events(writer, OTHER_FENCINGS, events)
     return _write_events(writer, headings.TIMELINE, [*events, *writer.noted.get("events", ())])
+
+
+def write_other_fencings(writer: Writer) -> list[Block]:
+    """Return the fencing operations outside the incidents, without the events around them."""
+    events = [event for event in writer.postmortem.get("other_events", ()) if event["is_milestone"]]
+    return _write_events(writer, OTHER_FENCINGS, events)
 
 
 def _write_events(writer: Writer, heading: str, events: Sequence[EventLine]) -> list[Block]:
