@@ -39,10 +39,6 @@ from pcmklog.state.placement.history import find_input
 from pcmklog.state.replication.copies import CopySet
 from pcmklog.state.resources.untried import is_deleted
 from pcmklog.store import Store
-from pcmklog.words import clock, listing
-
-REPAIRED = "No further repair is needed, because the fault was corrected at {time}."
-DELETED = "No repair is needed, because the configuration no longer contains {names}."
 
 
 def add_actions(
@@ -124,13 +120,8 @@ def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Actio
     """Yield the actions, but for the repair of a deleted resource, and a search of logs that the bundle has."""
     for action in actions:
         fault, step = action.fault or report.root, action.step
-        if (
-            fault.operation == "start"
-            and fault.resources
-            and is_deleted(store, fault.resources, fault.until or fault.at)
-        ):
-            yield Action(AdviceStep(DELETED.format(names=listing(fault.resources)), effect="reads"), restores=False)
-        else:
+        is_failed_start = fault.operation == "start" and bool(fault.resources)
+        if not (is_failed_start and is_deleted(store, fault.resources, fault.until or fault.at)):
             yield action._replace(step=drop_searches(store, fault, step))
 
 
@@ -176,10 +167,6 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
         repairs += (cite_activity(one.activity, "clue", "inferred") for one in done)
         if not done or action.step.goals:
             left.append(action._replace(step=AdviceStep("", goals=action.step.goals)) if done else action)
-    is_only_reading = all(line.startswith("pcmklog ") for one in left for line in one.step.command_lines or [""])
-    if repairs and is_only_reading and is_settled:
-        last = max(one.at or 0.0 for one in repairs)
-        left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last)), effect="reads"), restores=False))
     return left, [*dict.fromkeys(repairs)]
 
 

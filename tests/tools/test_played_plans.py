@@ -41,7 +41,6 @@ def test_a_trial_gets_the_steps_with_the_commands_that_change_something():
         ("runbook", ["crm node online px-north"]),
         ("repair", ["systemctl unmask squid"]),
         ("runbook", ["crm resource cleanup proxy-squid"]),
-        ("follow_up", []),
     ]
 
 

@@ -1,9 +1,12 @@
 """The timeout and the interval of a failed operation."""
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.failures.subjects import find_beginning
+from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.failures import Failure
 
@@ -19,6 +22,15 @@ class Timeout(NamedTuple):
 
     seconds: float
     element: str = ""
+
+
+def advise_timeout(entry: str, finding: Finding, task: str, wanted: Timeout, *, has_cib: bool = True) -> Remedy:
+    """Return a step that sets a timeout.  It adds the operation if the CIB shows that the resource lacks it."""
+    values = {"task": task, "seconds": str(round(wanted.seconds)), "operation": wanted.element}
+    remedy = make_remedy(entry, finding, values)
+    if wanted.element or not has_cib:
+        return remedy
+    return replace(remedy, step=remedy.step.replace("@set-operation-timeout", "@add-operation-timeout"))
 
 
 def find_timeout(case: Case, failure: Failure) -> Timeout | None:

@@ -24,11 +24,13 @@ from pcmklog.incidents.steps.action import (
     only_runs,
     render_step,
 )
+from pcmklog.incidents.steps.done import has_booted
 from pcmklog.incidents.steps.remedies import (
     apply_remedy,
 )
 from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import (
+    PRESENT_STATE,
     advise_without_cause,
 )
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -66,11 +68,13 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
 def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
     """Return the remedies of the chains, and the steps of the rules for what these leave open."""
     diagnosis = report.diagnosis or Diagnosis()
-    chosen = [own for remedy in diagnosis.remedies if remedy.step for own in apply_remedy(store, report, remedy)]
+    remedies = [remedy for remedy in diagnosis.remedies if remedy.step or remedy.needs_no_step]
+    chosen = [action for remedy in remedies for action in apply_remedy(store, report, remedy)]
     if has_several_harms(report):  # a repair comes before a question
         chosen.sort(key=lambda action: not action.step.commands and not action.restores)
     settled = {remedy.about for remedy in diagnosis.remedies} & {FENCE_DEVICE}
-    if chosen and not all(remedy.is_addition for remedy in diagnosis.remedies):
+    is_answered = bool(chosen) or any(remedy.needs_no_step for remedy in remedies)
+    if is_answered and not all(remedy.is_addition for remedy in diagnosis.remedies):
         settled.add(CAUSE)
     for action, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
         goals = {goal.name for other in chosen for goal in other.step.goals}
@@ -114,10 +118,18 @@ def _choose_rule_step(
     step = advise_without_cause(store, fault, subject, is_over=is_restored(store, report), is_told=is_told)
     step = step if list_safe_steps(fault.steps) else find_first_safe_step(report.root.steps)
     step = advise_after_start(store, report, fault) or step
+    if step and is_restored(store, report) and not is_excerpt(store) and _is_pointless_afterwards(report, fault, step):
+        return AdviceStep("", goals=step.goals) if step.goals else None
     if step is None or not checks:
         return step
     is_general = step.is_harmless and not step.commands  # the diagnosis says more
     return None if is_general or (is_excerpt(store) and _repeats(fault, step, checks)) else step
+
+
+def _is_pointless_afterwards(report: IncidentReport, fault: Finding, step: AdviceStep) -> bool:
+    """Return whether a rule's step only shows a state that has recovered, or asks why somebody stopped a service."""
+    asks_for_motive = report.grade == "cause" and causes.is_service_end(fault) and _only_asks(step)
+    return asks_for_motive or only_runs(step, PRESENT_STATE)
 
 
 def _offer_first_step(fault: Finding, about: str = "", *, restores: bool = True) -> Iterator[RuleOffer]:
@@ -190,7 +202,7 @@ def _has_reason(report: IncidentReport) -> bool:
 def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection[AdviceStep]) -> Iterator[Action]:
     """Yield, for each first fault that a start mends, the next step of its rule if that makes it so at boot."""
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
-    by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
+    by_hand = {one.node for one in away if not has_booted(store, one.node, one.since)}
     tried = {one.node for one in report.findings if one.code in causes.load_graph().refused_starts}
     tried |= {claim.node for claim in report.cause if claim.grounds or is_divergence(claim)}  # more exact steps
     first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
@@ -206,7 +218,3 @@ def _list_settings_of_new_stack(chosen: Sequence[Action]) -> Iterator[Action]:
         if action.fault and any(goal.get("stack") for goal in action.step.goals):
             settings = (step for step in list_safe_steps(action.fault.steps) if only_runs(step, AT_BOOT))
             yield from (Action(step, restores=False, stage=Stage.FOLLOW_UP) for step in settings if step != action.step)
-
-
-def _has_booted(store: Store, node: str, since: float) -> bool:
-    return any(row.node == node and row.ts > since for row in store.table("boot"))

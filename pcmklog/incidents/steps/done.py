@@ -47,6 +47,11 @@ def map_vain_cleanups(store: Store, findings: Sequence[Finding]) -> dict[str, fl
     return cleanups
 
 
+def has_booted(store: Store, node: str | None, since: float) -> bool:
+    """Return whether a node has logged a boot after some time."""
+    return any(row.node == node and row.ts > since for row in store.table("boot"))
+
+
 def list_cleanup_names(store: Store, resource: str) -> set[str]:
     """Return the names with which a cleanup reaches a resource: its own, and that of its group or clone."""
     return {resource, *(row.parent for row in store.table("service") if row.resource == resource and row.parent)}

@@ -12,6 +12,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.incidents.steps.done import has_booted
 from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
@@ -179,7 +180,7 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         failures = [one for one in roots if one.resource == name and one.kind in FAILED and (one.at or 0.0) <= over]
         # The failures of a node that has left are forgotten when it joins.
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
-        failures = [one for one in failures if not _was_fenced_since(store, one)]
+        failures = [one for one in failures if not _was_erased(store, one)]
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:
             yield Harm(f"@goal failure-cleared form=node{repaired}", {"resource": name, "node": listing(barred)})
 
@@ -196,8 +197,10 @@ def _was_restarted_in_place(report: IncidentReport) -> bool:
     )
 
 
-def _was_fenced_since(store: Store, failure: Reason) -> bool:
-    """Return whether a fencing has erased a failure; the newest CIB may be that of the node which was cut off."""
+def _was_erased(store: Store, failure: Reason) -> bool:
+    """Return whether a fencing or a reboot has erased a failure that the newest CIB still shows."""
+    if has_booted(store, failure.node, failure.at or inf):
+        return True
     own = (row for row in read_fencings(store) if row.target == failure.node and row.is_done)
     return any((row.ended or 0.0) >= (failure.at or inf) - SLACK_S for row in own)
 

@@ -3,7 +3,7 @@
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.rules.advice.plan import Plan, Stage, is_risky
+from pcmklog.rules.advice.plan import Plan
 
 
 def list_lessons(report: IncidentReport, plan: Plan) -> list[str]:
@@ -13,8 +13,7 @@ def list_lessons(report: IncidentReport, plan: Plan) -> list[str]:
     remedies = report.diagnosis.remedies if report.diagnosis else ()
     if lessons := [remedy.prevention for remedy in remedies if remedy.prevention and remedy.is_proven]:
         return lessons[:1]
-    has_repair = any(remedy.step for remedy in remedies) or any(map(is_risky, plan.select(Stage.REPAIR)))
-    if has_repair:  # a general lesson would add nothing to a step for this case
-        return []
+    if plan.actions or any(remedy.needs_no_step for remedy in remedies):
+        return []  # a general lesson would add nothing to the answer for this case
     faults = (fault for fault in (report.prolonging, report.root) if fault and not is_symptom(fault))
     return [lesson for fault in faults if (lesson := find_lesson(fault, "prevent"))][:1]

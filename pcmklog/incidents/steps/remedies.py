@@ -22,7 +22,7 @@ from pcmklog.incidents.steps.action import (
     only_runs,
     render_step,
 )
-from pcmklog.incidents.steps.done import clears_failure
+from pcmklog.incidents.steps.done import clears_failure, has_booted, list_cleanup_names
 from pcmklog.incidents.steps.free_space import protect_database_files
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.model import Finding
@@ -73,7 +73,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             **values,
         }
         if _was_ended_by_fencing(store, finding):
-            repair, restores = continue_sentence(FENCED, repair) if remedy.restores else repair, False
+            repair, restores = continue_sentence(FENCED, repair) if repair and remedy.restores else repair, False
             values |= _follow_mount(store, remedy, finding)
         elif is_operation(finding):
             sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
@@ -84,10 +84,10 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             sequels.append(_choose_start(store, finding, values.get("path", "")))
     if remedy.about == FENCE_DEVICE and restores and "fence device" in values and not GOAL.search(repair):
         sequels.append("@goal fencing-retried")
-    if remedy.look and is_being_reset(report, values.get("place")):
+    if repair and remedy.look and is_being_reset(report, values.get("place")):
         repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, "\n".join((repair, *sequels)), values, signs):
+    if step := render_step(store, finding, "\n".join(filter(None, (repair, *sequels))), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         guards_data = DATA_GUARD in signs and finding.operation == "start"
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
@@ -175,11 +175,13 @@ def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
         span = nextafter(failure.until or failure.at or 0.0, inf), inf
         return judge_restart(read_service_history(store), resource, span, failure.operation, node).fact.is_yes
 
-    names = {resource, *(row.parent for row in store.table("service") if row.resource == resource and row.parent)}
+    names = list_cleanup_names(store, resource)
 
     def is_cleared(failure: Finding) -> bool:
         later = read_typed_commands(store, failure.until or failure.at or inf, inf, None) if failure.at else ()
         return any(clears_failure(one.subject, {*names, failure.node or ""}) for one in later)
 
-    if left := [one for one in blocked if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
+    # A node forgets its failures when it reboots.
+    remembered = (one for one in blocked if not has_booted(store, one.node, one.until or one.at or inf))
+    if left := [one for one in remembered if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
         yield CLEANUP_OF_NODE if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEANUP

@@ -313,6 +313,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "package": ArgumentType(r"[\w/][\w./:+-]*"),
     "version": ArgumentType(r"[\w/][\w./:+~-]*"),
     "seconds": ArgumentType(r"\d+"),
+    "task": ArgumentType(r"[a-z_]+"),
     "pid": ArgumentType(r"\d+"),
     "service": ArgumentType(r"(?![\d.]+$)\w[\w.:-]*", _find_service),
     "service type": ArgumentType(NAME, _find_service_type),

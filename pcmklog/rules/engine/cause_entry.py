@@ -33,6 +33,7 @@ class CauseEntry(NamedTuple):
     opening: str = ""
     prevent: str = ""
     instead_of: Sequence[str] = ()
+    needs_no_step: bool = False
     restores: bool = True
     is_check: bool = False
     keeps_advice: bool = False

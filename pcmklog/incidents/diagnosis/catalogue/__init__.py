@@ -6,6 +6,7 @@ failures/reasons.toml), an error with the pattern `error`, or a finding with one
 entry gives the values of its placeholders.  With `restores = false`, what is down can come back without the step.
 With `is_check`, the step only tells suspects apart.  With `in_headline`, the cause is named there even if no outage is.
 With `is_link`, a deeper cause takes its place in the headline.  An entry has all keys of the one that it `extends`.
+With `needs_no_step`, the cause was a single act or has been corrected, so the general advice of the rule is left out.
 With `is_circumstance`, the cause is told beside the findings and quotations of an incident, and replaces none.
 
 A post-mortem also has the `mechanism`, a sentence on how the cause leads to the failure, the `explanation`, which is
@@ -58,6 +59,7 @@ class Remedy:
     restores: bool = True
     is_proven: bool = True  # else it only tells candidates apart
     is_specific: bool = True  # else the advice of the failure's rule may say more
+    needs_no_step: bool = False  # only a recovery can be left to do
     is_addition: bool = False  # it does not take the place of the advice of the rule
     follows: str = ""  # what another remedy is about that has to be done first
     entries: tuple[str, ...] = ()  # of the catalogue, from which its step is made
@@ -84,6 +86,7 @@ def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | No
         instead_of=tuple(table.instead_of),
         failure=failure,
         restores=table.restores,
+        needs_no_step=table.needs_no_step,
         is_proven=not table.is_check,
     )
 

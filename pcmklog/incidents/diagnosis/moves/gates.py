@@ -6,7 +6,7 @@ from dataclasses import replace
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.diagnosis.catalogue import get_step, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Link
 from pcmklog.model import Finding
@@ -39,7 +39,9 @@ def explain_refusal(store: Store, finding: Finding, refusal: Refusal) -> Link:
     claim = Concluded(role="cause", kind=gate.cause, values=(*values.items(),), **support)
     entry = "refused-tool-works-now" if _has_run_since(store, finding) else gate.cause
     about = finding if finding.resources else ABOUT
-    remedies = (make_remedy(entry, about, values),) if get_step(entry) else ()
+    remedies: tuple[Remedy, ...] = (make_remedy(entry, about, values),) if get_step(entry) else ()
+    if entry == SCHEMA_CAUSE and values.get("newest"):
+        remedies = (replace(remedies[0], step=f"{get_step(entry)}\n{get_step('return-to-schema')}"),)
     is_of_setting = not gate.packages  # a logged edit of that setting says more
     return Link((claim,), remedies=remedies, is_fallback=is_of_setting)
 

@@ -534,7 +534,6 @@ def _blame_nodes(
             claims.append(Found(role="cause", finding=failure, **cite("inferred", one.event, failure.at, one.node)))
         if one.failure or one.how == "not joined":
             questions += [WhyFound(failure)] if failure and failure.id != case.incident.root else []
-            remedies.append(make_remedy("watch-rejoin", "rejoin"))
         elif (removal := find_node_removals(case.store).get(one.node)) or was_purged(case.store, one.node):
             claims += [cite_activity(removal, "before", "inferred")] if removal else []  # it is not meant to come back
             stopped = (other.node for other in recent if other.is_lasting and other.how == "stopped")

@@ -11,7 +11,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S, WhoSet
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
-from pcmklog.incidents.diagnosis.timeouts import find_timeout
+from pcmklog.incidents.diagnosis.timeouts import Timeout, advise_timeout, find_timeout
 from pcmklog.parsers.cib.model import Cib, Operation, Resource
 from pcmklog.parsers.cib.parameters import UNKNOWN, collect_parameters
 from pcmklog.parsers.cib.values import PROMOTED, UNPROMOTED
@@ -181,12 +181,12 @@ def _suspect_timeout(failure: Failure, resource: Resource, declaration: Declarat
     claim = Concluded(
         kind="timeout-below-advised", values=(*values.items(), ("release", declaration.release)), **support
     )
-    if operation and (present := _find_present_timeout(failure, operation)) >= advised:
-        fix = test = make_remedy("raised-timeout", failure.finding, values | {"seconds": f"{present:g}"})
+    if operation and _find_present_timeout(failure, operation) >= advised:
+        fix = test = make_remedy("raised-timeout", failure.finding)
     else:
-        entry = "timeout-below-advised" if operation else "add-advised-timeout"
-        fix = make_remedy(entry, failure.finding, values | {"operation": operation.id if operation else ""})
-        test = make_remedy("try-advised-timeout", failure.finding, values)
+        wanted = Timeout(advised, operation.id if operation else "")
+        fix = advise_timeout("timeout-below-advised", failure.finding, result.task, wanted)
+        test = advise_timeout("try-advised-timeout", failure.finding, result.task, wanted)
     return Suspect(
         PROVEN if given * FAR_BELOW <= advised else POSSIBLE, [claim], fix=[fix], test=[test], gives_way=True
     )

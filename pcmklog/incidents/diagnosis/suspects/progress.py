@@ -6,11 +6,11 @@ from itertools import pairwise
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, OperationWasSlow, conclude
-from pcmklog.incidents.diagnosis.catalogue import make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeout, find_timeout
+from pcmklog.incidents.diagnosis.timeouts import EARLY_S, Timeout, advise_timeout, find_configured_timeout, find_timeout
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.tied_lines import reports_trouble
@@ -80,9 +80,11 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     if not steps:
         own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - SLACK_S]
         if failure.task == "stop" and (wait := find_longer_wait(own, began, failure.ts)):
-            yield _blame_line(failed, "stop-waits-longer", wait, timeout.seconds)
+            announced = max(map(int, ANNOUNCED_WAIT.findall(wait.message)))
+            remedy = _advise_longer(failed, failure, timeout, "stop-waits-longer", 2 * announced)
+            yield _blame_line(failed, "stop-waits-longer", wait, timeout.seconds, remedy)
         else:
-            yield from _judge_silence(failed, failure, own, timeout.seconds)
+            yield from _judge_silence(failed, failure, own, timeout)
         return
     last = steps[-1]
     claim = OperationWasSlow(
@@ -93,36 +95,45 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
         quote=last.message,
         **cite("inferred", last.proof, last.ts, last.node),
     )
-    entry, seconds = "raise-timeout" if timeout.element else "raise-default-timeout", timeout.seconds * FACTOR
-    if (present := find_configured_timeout(case, failure)) and present.seconds > timeout.seconds + EARLY_S:
-        entry, seconds = "raised-timeout", present.seconds
-    values = {"task": failure.task, "seconds": str(round(seconds)), "operation": timeout.element}
-    yield Suspect(PROVEN, [claim], [make_remedy(entry, finding, values)])
+    yield Suspect(PROVEN, [claim], [_advise_longer(failed, failure, timeout, "raise-timeout")])
+
+
+def _advise_longer(
+    failed: Failure, failure: FailedOperation, timeout: Timeout, entry: str, seconds: float | None = None
+) -> Remedy:
+    """Return the step that raises a timeout to some seconds or by a factor, unless it has been raised since."""
+    present = find_configured_timeout(failed.case, failure)
+    if present and present.seconds > timeout.seconds + EARLY_S:
+        return make_remedy("raised-timeout", failed.finding)
+    wanted = Timeout(seconds or timeout.seconds * FACTOR, present.element if present else timeout.element)
+    return advise_timeout(entry, failed.finding, failure.task, wanted, has_cib=failed.cib is not None)
 
 
 def _judge_silence(
-    failed: Failure, failure: FailedOperation, own: Sequence[LogLine], seconds: float
+    failed: Failure, failure: FailedOperation, own: Sequence[LogLine], timeout: Timeout
 ) -> Iterator[Suspect]:
     """Yield what the last of a service's `own` lines suggests, if they show no progress."""
     work = failed.subject.software.wordings.get("last_work") if failure.task == "stop" else None
+    seconds = timeout.seconds
     announced = [line for line in own if not line.continues][-1:]
     if work and announced and work in announced[0].message:
-        yield _blame_line(failed, "stop-unfinished", announced[0], seconds)
+        remedy = _advise_longer(failed, failure, timeout, "stop-unfinished")
+        yield _blame_line(failed, "stop-unfinished", announced[0], seconds, remedy)
     elif not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
         support = cite("inferred", None, failure.ts, failure.node)
         doubt = conclude(
             "SlowOrStuck", support, resource=failed.name, operation=failure.task, seconds=seconds, has_logged=bool(own)
         )
-        remedy = make_remedy("time-operation" if own else "check-progress", failed.finding, {"task": failure.task})
+        remedy = _advise_longer(failed, failure, timeout, "time-operation" if own else "check-progress")
         yield Suspect(POSSIBLE, [doubt], [remedy])
 
 
-def _blame_line(failed: Failure, kind: str, line: LogLine, seconds: float) -> Suspect:
+def _blame_line(failed: Failure, kind: str, line: LogLine, seconds: float, remedy: Remedy) -> Suspect:
     """Return that a stop ran out of time in the work or the wait that its service had announced."""
     values = {"resource": failed.name, "seconds": str(round(seconds)), "quote": line.message.rstrip(".")}
     support = cite("inferred", line.proof, line.ts, line.node)
     claim = Concluded(kind=kind, values=tuple(values.items()), **support)
-    return Suspect(PROVEN, [claim], [make_remedy(kind, failed.finding)], gives_way=True)
+    return Suspect(PROVEN, [claim], [remedy], gives_way=True)
 
 
 def _is_of_service(line: LogLine) -> bool:

@@ -138,7 +138,7 @@ def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:
     """Return a step behind the sign that it may not be needed any more."""
     repair, change = verdict.repair, verdict.change
     is_outlived = repair.state == "outlived" and harm.kind != "run"  # a start may work under what ends a run
-    if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).is_sudden:
+    if not remedy.step or not (repair.state == "tried" or is_outlived) or get_entry(change.kind).is_sudden:
         return remedy
     act = (repair.by or change).activity
     values = {"later act": quote_act(act).replace("`", "'"), "there": act.node or "", "user": harm.name}
@@ -167,7 +167,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"
         return make_remedy(entry, "network", values | {"time": clock(ended), "traffic": traffic})
     if is_cause and ended < inf and verdicts[0].ties.repaired:
-        return make_remedy("was-undone", "network", {"target": "the network", "time": clock(ended)})
+        return make_remedy("was-undone", "network")
     if is_cause and act.kind == "network":  # no command is known that could be undone
         own = {"target": change.target, "interface": change.target, "place": values["node"], "unit": change.detail}
         return make_remedy(change.kind, "network", own)

@@ -11,7 +11,6 @@ from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.state.host.boots.units import UnitChange
-from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.words import listing
 
@@ -87,17 +86,10 @@ def mention_later_order(remedy: Remedy, phase: str) -> Remedy:
 
 
 def advise_on_cut_link(victim: Victim, drop_in: Remedy) -> Iterator[Remedy]:
-    """Yield the steps for a node that lost its peers in a shutdown: its data, the order, and a precaution."""
+    """Yield the steps for a node that lost its peers in a shutdown: the check of its data, and the order."""
     outages = (member for outage in victim.failure.case.incident.outages for member in outage.members or [outage])
     cut_short = [row.resource for row in outages if row.source == victim.node and is_stop_unfinished(row)]
     for resource in cut_short[:1]:
         values = {"resource": resource, "node": victim.node}
         yield make_remedy("check-interrupted-stop", f"data of {resource}", values)
     yield drop_in
-    if not _has_several_links(victim):
-        yield make_remedy("second-link", f"links of {victim.node}")
-
-
-def _has_several_links(victim: Victim) -> bool:
-    configured = victim.failure.store.settings("corosync.conf", "nodelist.node[%].ring1_addr")
-    return bool(configured) or any(bound.link for bound in list_bound_addresses(victim.failure.store, victim.node))
