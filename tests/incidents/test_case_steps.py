@@ -4,6 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from pcmklog.incidents.diagnosis.timeouts import Timeout, advise_timeout
+from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.report.narrative.parts.actions import _list_postponed
 from pcmklog.rules.advice.plan import plan_actions
@@ -50,3 +52,17 @@ def test_only_a_resource_that_is_dead_anyway_can_be_managed_after_a_failure(resu
 def test_a_shared_last_step_waits_for_the_repair_of_a_later_incident(first, later, postponed):
     incidents = [{"id": "i1", "actions": first, "precautions": ["warning"]}, {"id": "i2", "actions": later}]
     assert _list_postponed(incidents) == postponed
+
+
+@pytest.mark.parametrize(
+    ("element", "may_add", "command"),
+    [
+        ("db-stop", True, "set-operation-timeout"),
+        ("", True, "add-operation-timeout"),
+        ("", False, "set-operation-timeout"),
+    ],
+)
+def test_a_step_for_a_timeout_has_a_command_and_a_value(element, may_add, command):
+    failure = Finding("n1", "", resources=("db",))
+    remedy = advise_timeout("check-progress", failure, "stop", Timeout(60, element), may_add=may_add)
+    assert (remedy.commands, remedy.values["seconds"]) == ({command}, "60")

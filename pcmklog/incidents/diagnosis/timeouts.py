@@ -24,11 +24,11 @@ class Timeout(NamedTuple):
     element: str = ""
 
 
-def advise_timeout(entry: str, finding: Finding, task: str, wanted: Timeout, *, has_cib: bool = True) -> Remedy:
-    """Return a step that sets a timeout.  It adds the operation if the CIB shows that the resource lacks it."""
+def advise_timeout(entry: str, finding: Finding, task: str, wanted: Timeout, *, may_add: bool = True) -> Remedy:
+    """Return a step that sets a timeout.  With `may_add`, it adds an operation that has no id in the CIB."""
     values = {"task": task, "seconds": str(round(wanted.seconds)), "operation": wanted.element}
     remedy = make_remedy(entry, finding, values)
-    if wanted.element or not has_cib:
+    if wanted.element or not may_add:
         return remedy
     return replace(remedy, step=remedy.step.replace("@set-operation-timeout", "@add-operation-timeout"))
 
@@ -49,7 +49,7 @@ def find_timeout(case: Case, failure: Failure) -> Timeout | None:
 
 def find_configured_timeout(case: Case, failure: Failure, at: float | None = None) -> Timeout | None:
     """Return the timeout that the CIB gives to an operation at a time, or else in the end."""
-    configured = [one for one in _list_configured(case, failure, at) if one.timeout_ms]
+    configured = [one for one in list_configured(case, failure, at) if one.timeout_ms]
     if not configured:
         return None
     return Timeout(configured[0].timeout_ms / 1000, configured[0].id if len(configured) == 1 else "")
@@ -57,11 +57,12 @@ def find_configured_timeout(case: Case, failure: Failure, at: float | None = Non
 
 def find_interval(case: Case, failure: Failure) -> float:
     """Return for how long a service may have been gone before its monitor failed, in seconds."""
-    intervals = (one.interval_ms / 1000 for one in _list_configured(case, failure, failure.ts))
+    intervals = (one.interval_ms / 1000 for one in list_configured(case, failure, failure.ts))
     return max(intervals, default=0) or ASSUMED_INTERVAL_S
 
 
-def _list_configured(case: Case, failure: Failure, at: float | None) -> list[Operation]:
+def list_configured(case: Case, failure: Failure, at: float | None) -> list[Operation]:
+    """Return how the CIB defines a failed operation at a time, or else in the end."""
     cib = case.load_cib(at)
     resource = cib.resources.get(strip_instance(failure.rsc)) if cib else None
     return [one for one in resource.operations if one.name == failure.task and one.enabled] if resource else []

@@ -10,7 +10,14 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.diagnosis.timeouts import EARLY_S, Timeout, advise_timeout, find_configured_timeout, find_timeout
+from pcmklog.incidents.diagnosis.timeouts import (
+    EARLY_S,
+    Timeout,
+    advise_timeout,
+    find_configured_timeout,
+    find_timeout,
+    list_configured,
+)
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.tied_lines import reports_trouble
@@ -105,8 +112,9 @@ def _advise_longer(
     present = find_configured_timeout(failed.case, failure)
     if present and present.seconds > timeout.seconds + EARLY_S:
         return make_remedy("raised-timeout", failed.finding)
-    wanted = Timeout(seconds or timeout.seconds * FACTOR, present.element if present else timeout.element)
-    return advise_timeout(entry, failed.finding, failure.task, wanted, has_cib=failed.cib is not None)
+    defined = list_configured(failed.case, failure, None)
+    wanted = Timeout(seconds or timeout.seconds * FACTOR, defined[0].id if len(defined) == 1 else "")
+    return advise_timeout(entry, failed.finding, failure.task, wanted, may_add=failed.cib is not None and not defined)
 
 
 def _judge_silence(
