@@ -3,10 +3,13 @@
 import pytest
 
 from pcmklog.pipeline import examine
+from pcmklog.report.text import summary
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.resources.tables import list_outages
 from tests.support.cluster_logs import CONF, PRIMARY, daemon, files, healthy, ring, started
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, bundle, corosync, loaded, pacemaker_start, pacemaker_stop
+from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 TWO_NODES = CONF.replace(" node {\n  name: node3\n  nodeid: 3\n  ring0_addr: 192.0.2.3\n }\n", "")
 CIB = """<cib epoch="5" num_updates="0" admin_epoch="0" validate-with="pacemaker-3.9"><configuration>
@@ -63,3 +66,8 @@ def test_a_node_that_corosync_still_lists_is_not_separated(tmp_path, is_split):
     logs += corosync(300, [(0, "[KNET  ] pmtud: Global data MTU changed to: 1397")], "node2")
     states = find_node_states(loaded(tmp_path, files(logs, TWO_NODES)))
     assert ("node2" in states and states["node2"].state == "separated") == is_split
+
+
+def test_the_title_counts_all_daemons_that_were_killed():
+    report = sample_report(ROOT / "sample_logs/bundles/plugin-v0-child-killed.tar.bz2")
+    assert summary.render(report).startswith("6 cluster daemons were killed on `node2`.")

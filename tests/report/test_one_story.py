@@ -161,7 +161,7 @@ def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
 
 def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_incident(whole):
     text = render(whole, "postmortem")
-    by_time = sorted(whole["incidents"], key=lambda row: row["began"])
+    by_time = sorted(whole["incidents"], key=lambda row: (not row["open"], row["began"]))
     assert re.findall(r"(?m)^## Incident (\w+):", text) == [row["id"] for row in by_time]
     assert "redis-server was masked on riga" in fold(text)
     assert "details of the other incidents" not in text

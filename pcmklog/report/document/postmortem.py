@@ -92,7 +92,8 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     yield from authored.write_statements(writer)
     yield from proof.write_case_proof(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
-    for account in overview.sort_by_time(detailed):
+    continuing_first = sorted(overview.sort_by_time(detailed), key=lambda account: not account.row.get("open"))
+    for account in continuing_first:
         heading = overview.name_section(account)
         blocks = _write_one_of_several(account)
         yield from make_section(heading, [*blocks, *proof.write_ruled_out(account), *proof.write_notes_on(account)])

@@ -146,6 +146,11 @@ def _name_headline(case: IncidentContext, *, has_time: bool = True) -> Prose:
     headline = case.report.headline.finding
     if case.is_copied and not findings.word_lesson(headline, "event"):
         return make_clause(findings.word_title(headline, has_time=has_time, has_quote=False))
+    killed = (finding for finding in case.report.findings if finding.variant == "killed" and finding.daemon)
+    daemons = {finding.daemon for finding in killed if finding.node == headline.node}
+    # A cause that the title goes on to name may explain only the first daemon.
+    if headline.variant == "killed" and headline.node and len(daemons) > 1 and case.cause is None:
+        return compose(f"{len(daemons)} cluster daemons were killed on `<node>`", node=headline.node)
     return findings.name_event(headline)
 
 

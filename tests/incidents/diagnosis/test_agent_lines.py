@@ -231,7 +231,7 @@ def test_the_headline_names_what_an_error_is_about(tell, line, cause):
 def test_the_program_of_a_container_is_not_looked_for_on_the_host(tell):
     line = 'OCI runtime exec failed: exec: "/usr/bin/curl": stat /usr/bin/curl: no such file or directory'
     report = tell(*move(say(line, agent="docker")), cib=configure("docker").replace('"site"', '"heartbeat"'))
-    assert "the container has no program /usr/bin/curl" in title(report)
+    assert "the container had no program /usr/bin/curl" in title(report)
     assert "Restore" not in steps(report)
 
 
