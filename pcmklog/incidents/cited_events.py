@@ -6,8 +6,8 @@ from typing import Literal, NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged, is_divergence
-from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ProgramLogged, ShutdownRequested
-from pcmklog.incidents.comparisons.changes.value import RankedChange
+from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
+from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
@@ -31,13 +31,13 @@ class CitedEvent(NamedTuple):
     at: float
     node: str | None
     role: Role
-    subject: AnyClaim | RankedChange
+    subject: AnyClaim | Lead
     proofs: tuple[Proof, ...]
 
     @property
     def is_act(self) -> bool:
         """Whether somebody did it, so that a command or a change of the same moment is the same event."""
-        return isinstance(self.subject, (*ACTS, EffectStands, ParameterChanged, RankedChange))
+        return isinstance(self.subject, (*ACTS, EffectStands, ParameterChanged, Lead))
 
     @property
     def is_omission(self) -> bool:
@@ -70,8 +70,8 @@ def list_cited_events(report: IncidentReport) -> list[CitedEvent]:
         is_state = isinstance(claim, Found) and is_setting(claim.finding)
         if claim.at is not None and not is_state:
             events.append(CitedEvent(claim.at, claim.node, role, claim, tuple(dict.fromkeys(proofs))))
-    change = find_linked_change(report)
-    if change and change.at is not None:
+    change = report.comparison.leading_change if report.comparison else None
+    if change and change.at is not None and change.proof is not None:
         events.append(CitedEvent(change.at, change.node, "change", change, (change.proof,)))
     return events
 
@@ -133,25 +133,6 @@ def _is_linked(claim: AnyClaim) -> bool:
     return claim.family != NOT_RULED_OUT and claim.basis != "same time"
 
 
-def find_linked_change(report: IncidentReport) -> RankedChange | None:
-    """Return the most relevant change since the last success, if it has a strong link to the failure."""
-    change = next(iter(list_undismissed_changes(report)), None)
-    return change if change and change.strength == "strong" else None
-
-
-def list_undismissed_changes(report: IncidentReport) -> list[RankedChange]:
-    """Return the ranked changes, without those that the diagnosis has compared with an error and found unrelated.
-
-    A strong link outweighs that judgement, unless the error itself is the established cause.
-    """
-    changes = report.since_success.changes if report.since_success else ()
-    dismissed = {proof for claim in report.no_link for proof in claim.evidence}
-    if report.grade != "cause":
-        return [change for change in changes if change.proof not in dismissed or change.strength == "strong"]
-    is_error = any(isinstance(claim, ProgramLogged) for claim in report.select_graded("cause"))
-    return [change for change in changes if not (is_error and change.proof in dismissed)]
-
-
 def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     """Return whether an entry shows a cited event."""
     if event.is_omission and not load_kinds()[entry.kind].is_fault:
@@ -162,7 +143,7 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
         return True
     if isinstance(event.subject, Found):
         return _is_same_fault(event, event.subject.finding, entry)
-    if not isinstance(event.subject, RankedChange) and is_divergence(event.subject) and entry.kind == "command":
+    if not isinstance(event.subject, Lead) and is_divergence(event.subject) and entry.kind == "command":
         return False  # its first line shows what went wrong, and the command only led up to that
     is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
     shares_line = not set(event.proofs).isdisjoint(entry.proofs)

@@ -52,7 +52,7 @@ MAX_DETAILED = 50
 """So many of the diagnosed incidents also get leads and settings, and all that the HTML report shows of an incident."""
 MIN_WITH_LINES = 4  # a summary reports no more incidents
 LINES_BUDGET_BYTES = 1e9
-"""Key lines and changes since the last success need further passes over the logs, so large bundles get fewer."""
+"""The comparisons need further passes over the logs, so large bundles get fewer."""
 
 
 def explain_incidents(
@@ -196,7 +196,6 @@ def _explain_cluster(
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
         if has_leads and (place < MIN_WITH_LINES or place * _measure_bundle(store) < LINES_BUDGET_BYTES):
-            report = _add_changes_since_success(store, report, findings, own)
             report = _add_comparison(store, report, findings, own)
         yield _add_advice(store, report, own, has_settings=is_detailed)
 
@@ -235,19 +234,6 @@ def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:
         report = replace(report, waits=split_outages(store, outages))
     with contain_errors(store, "the list of operations"):
         return replace(report, operations=(*list_involved_operations(store, report),))
-    return report
-
-
-def _add_changes_since_success(
-    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
-) -> IncidentReport:
-    """Return the report with the changes since the last success, unless its cause already includes a change."""
-    if report.has_originating_change:
-        return report
-    from pcmklog.incidents.comparisons.changes.search import find_since_success  # noqa: PLC0415 - few incidents need it
-
-    with contain_errors(store, "the search for changes since the last success"):
-        return replace(report, since_success=find_since_success(store, report, findings, incidents))
     return report
 
 

@@ -47,9 +47,7 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.comparisons.changes.value import SinceSuccess
     from pcmklog.incidents.comparisons.comparison import Comparison
-    from pcmklog.incidents.comparisons.lead import Lead
     from pcmklog.incidents.decisions import ToldDecision
 
 MAX_PREVENTION = 3
@@ -91,8 +89,6 @@ class IncidentReport:
     no_link: tuple[AnyClaim, ...] = ()  # changes that are not refuted, but have no known link to the failure
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
-    key_lines: tuple[Lead, ...] = ()  # to be quoted, where the cause is open
-    since_success: SinceSuccess | None = None  # where the cause is open, or is only the last link
     comparison: Comparison | None = None  # where the cause is open, or is only the last link
     first_failure: Found | None = None  # with which the way to the headline's finding began
     second_fault: Found | None = None  # that the first failure brought to light

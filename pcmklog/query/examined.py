@@ -2,13 +2,11 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
 from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents import tables
-from pcmklog.incidents.comparisons.best import BestLeads, select_best_leads
 from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
@@ -21,7 +19,8 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.chronicle.table import write_timeline_table
 from pcmklog.query.outage_tables import write_outage_tables
-from pcmklog.report.data.lines.applications import is_of_application
+from pcmklog.report.leads import write_lead_lists
+from pcmklog.report.narrative.keys.types import LeadRow
 from pcmklog.rule import Rule
 from pcmklog.store import Store
 from pcmklog.words import Zone, shown_in
@@ -88,17 +87,17 @@ class Examined(NamedTuple):
         """Return the tables of the cluster that an incident belongs to."""
         return next((part.store for part in self.parts if part.name == report.cluster), self.store)
 
-    def find_best_leads(self, report: IncidentReport, *, application_lines: bool = True) -> BestLeads:
+    def find_best_leads(self, report: IncidentReport, *, application_lines: bool = True) -> dict[str, list[LeadRow]]:
         """Return the best leads of an incident; without `application_lines`, only those that quote no application."""
         whole = self.whole or self
         store, findings = whole.find_cluster(report.incident.root)
         own = {finding.id for finding in findings}
         incidents = [one for one in whole.incidents if one.root in own]
-        is_private = None if application_lines else partial(is_of_application, self.store)
-        with contain_errors(store, "the leads"):
+        with contain_errors(store, "the leads"), report.bind_day():
             if not is_excerpt(store) and (leads := find_leads(store, report.incident, findings, incidents)):
-                return select_best_leads(store, leads, is_private)
-        return BestLeads()
+                lists = write_lead_lists(store, leads.select_best(), application_lines=application_lines)
+                return {name: rows for name, rows in lists.items() if rows}
+        return {}
 
     def find_cluster(self, finding: str) -> tuple[Store, Sequence[Finding]]:
         """Return the tables and the findings of the cluster that has the finding with this id."""

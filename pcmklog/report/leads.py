@@ -2,11 +2,14 @@
 
 from collections.abc import Mapping, Sequence
 
+from pcmklog.incidents.comparisons.collect import read_lead_lines
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.wording import describe_remarks, describe_subject
 from pcmklog.model import Evidence, Line
 from pcmklog.report import facts
+from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso
 
 KINDS = {
@@ -18,6 +21,18 @@ KINDS = {
     "ServiceEndState": "state", "NodeEndState": "state", "Decision": "setting",
 }  # fmt: skip
 """The `kind` of a row by the type of its subject; an activity has a kind of its own."""
+
+
+def write_lead_lists(
+    store: Store, lists: Mapping[str, Sequence[Lead]], *, application_lines: bool
+) -> dict[str, list[LeadRow]]:
+    """Return the rows of each list; without `application_lines`, only those that quote no application."""
+    lines = read_lead_lines(store, [lead for leads in lists.values() for lead in leads])
+    private = {proof for proof, line in lines.items() if not application_lines and is_of_application(store, line)}
+    return {
+        name: write_lead_rows([lead for lead in leads if private.isdisjoint((lead.proof, *lead.lines))], lines)
+        for name, leads in lists.items()
+    }
 
 
 def write_lead_rows(leads: Sequence[Lead], lines: Mapping[int | Line, Evidence]) -> list[LeadRow]:

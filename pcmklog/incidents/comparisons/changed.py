@@ -1,28 +1,25 @@
-"""The list "changed": a long view of the changes that `incidents/comparisons/changes/` gathers and ranks."""
+"""The list "changed": the changes that `incidents/comparisons/changes/` gathers and ranks."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
-from pcmklog.incidents.comparisons.changes.background import LOOK_BACK_S, list_background
-from pcmklog.incidents.comparisons.changes.candidates import Candidate, Record, list_candidates, list_later_candidates
-from pcmklog.incidents.comparisons.changes.criteria import Criteria, derive_criteria, make_linker
+from pcmklog.incidents.comparisons.changes.background import list_background
+from pcmklog.incidents.comparisons.changes.candidates import Candidate, Record, list_later_candidates
+from pcmklog.incidents.comparisons.changes.criteria import Criteria, make_linker
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.changes.ranking import (
     MAX_REPEATS,
     Rated,
-    Scope,
-    choose_changes,
     conclude_change,
+    list_linked_changes,
     rank_all_changes,
 )
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead, RelationKind, UnitsChanged
-from pcmklog.model import Finding
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import Change
-from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.changes import HostChange
@@ -35,34 +32,16 @@ SELDOM_S = 6 * 3600.0  # between the runs of a job that does not meet a fault by
 TYPING_S = 15.0  # from a command to its change of the CIB, which then stands for both
 
 
-def list_changed(
-    store: Store, focus: Focus, relations: Relations, lines: Candidates, known: tuple[Sequence[Finding], Sequence[Lead]]
-) -> list[Lead]:
-    """Return the list, the best first.  `known` are all findings of the cluster, and the list "differs".
-
-    The list begins with the linked changes that a report shows, in the same order.
-    """
-    criteria = derive_criteria(store, focus, *known) if focus.failures else _make_criteria_for_time(store, focus)
-    linker = make_linker(store, criteria.links)
-    reported = [one for one in choose_changes(criteria.candidates, linker, criteria.scope)[0] if one.change.is_linked]
+def list_changed(store: Store, focus: Focus, relations: Relations, lines: Candidates, criteria: Criteria) -> list[Lead]:
+    """Return the list, the best first.  It begins with the changes that share an object with the failure itself."""
+    linked = list_linked_changes(criteria.candidates, make_linker(store, criteria.links), criteria.scope)
     candidates = _gather_candidates(store, focus, relations, criteria)
     wide_linker = make_linker(store, [*criteria.links, *relations.list_links(_choose_relation_kinds(focus))])
-    acts = {one.change.act for one in reported}
+    acts = {one.change.act for one in linked}
     others = [one for one in rank_all_changes(candidates, wide_linker, criteria.scope) if one.change.act not in acts]
     view = _View(relations, lines, candidates)
-    leads = [*(view.make_lead(one) for one in reported), *view.select_leads(others)]
+    leads = [*(view.make_lead(one) for one in linked), *view.select_leads(others)]
     return [*_keep_scores_in_order(leads)]
-
-
-def _make_criteria_for_time(store: Store, focus: Focus) -> Criteria:
-    """Return the criteria where nothing is known to have failed: a change counts on any node, the latest most."""
-    nodes = [row.name for row in store.table("node")]
-    at = focus.onset if focus.findings else focus.last_symptom
-    bounds = dict.fromkeys(nodes or [""], focus.since - LOOK_BACK_S)
-    # A finding may go back to an old change, whereas a time range is about its own changes.
-    cleared = frozenset() if focus.findings else frozenset(bounds)
-    scope = Scope(at=at, bounds=bounds, cleared=cleared, history=read_change_history(store))
-    return Criteria(list_candidates(store, (), at), (), scope)
 
 
 def _choose_relation_kinds(focus: Focus) -> tuple[RelationKind, ...]:

@@ -8,10 +8,11 @@ from pcmklog.database.once import once
 from pcmklog.incidents.comparisons.boots import list_boot_differences
 from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
 from pcmklog.incidents.comparisons.changed import list_changed
+from pcmklog.incidents.comparisons.changes.criteria import Criteria, derive_criteria
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.differs import list_differs, list_file_limits
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident
-from pcmklog.incidents.comparisons.lead import Lead, Limit, rank_leads
+from pcmklog.incidents.comparisons.lead import Lead, Limit
 from pcmklog.incidents.comparisons.new import list_errors, list_new
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Evidence, Finding, Line
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.logs.records import LogLine
     from pcmklog.state.host.logs.shapes import ShapeHistory
 
+MAX_BEST, LEAST_BEST = 5, 4.0  # entries of each list in the JSON report, and their points
 FOR_REPORT, FOR_EVIDENCE = 1, 512
 """So many blocks of large logs are read for older rare lines: for each incident of a report, and for a single one."""
 
@@ -40,21 +42,24 @@ class Leads:
     @cached_property
     def changed(self) -> list[Lead]:
         """What was done."""
-        return self.rank_changes(self.focus)
+        return self.rank_changes(self.focus)[0]
 
-    def rank_changes(self, focus: Focus) -> list[Lead]:
-        """Return the list `changed` for the same focus with the failures and errors that a diagnosis has chosen."""
-        return list_changed(self._store, focus, self.relations, self._candidates, (self._findings, self.differs))
+    def rank_changes(self, focus: Focus) -> tuple[list[Lead], Criteria]:
+        """Return the list `changed` and its criteria, for this focus with the failures that a diagnosis has chosen."""
+        criteria = derive_criteria(self._store, focus, self._findings, self.differs if focus.failures else ())
+        return list_changed(self._store, focus, self.relations, self._candidates, criteria), criteria
 
     @cached_property
     def differs(self) -> list[Lead]:
         """What is not as on the peers, or as at the last good boot."""
-        return list_differs(self._store, self.focus, self.relations, self.boot_differences)
+        return list_differs(
+            self._store, self.focus, self.relations, list_boot_differences(self._store, self.focus, self.relations)
+        )
 
-    @cached_property
-    def boot_differences(self) -> list[Lead]:
-        """The part of `differs` that has times."""
-        return [*list_boot_differences(self._store, self.focus, self.relations)]
+    def select_best(self) -> dict[str, list[Lead]]:
+        """Return the first entries of what changed, differs and is new, by the name of the list."""
+        lists = {"changed": self.changed, "differs": self.differs, "new": self.new}
+        return {name: [one for one in leads[:MAX_BEST] if one.score >= LEAST_BEST] for name, leads in lists.items()}
 
     def find_histories(self, line: LogLine) -> Sequence[ShapeHistory]:
         """Return when each node logged the message of a line."""
@@ -65,12 +70,6 @@ class Leads:
         from pcmklog.incidents.comparisons.stands import list_stands  # noqa: PLC0415 - a report has parts of its own for it
 
         return list_stands(self._store, self.focus, self.relations, (self.errors, self.changed), (findings, states))
-
-    def list_doubts(self) -> list[Lead]:
-        """Return the part of `list_stands` that may be at fault."""
-        from pcmklog.incidents.comparisons.stands import list_doubts  # noqa: PLC0415
-
-        return rank_leads(list_doubts(self._store, self.focus, self.relations), 0.0)
 
     @property
     def limits(self) -> list[Limit]:

@@ -11,11 +11,11 @@ from pcmklog.incidents.comparisons.collect import Leads, find_leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.last_lines import list_lines_of_lost_node
-from pcmklog.incidents.comparisons.lead import LastLine
+from pcmklog.incidents.comparisons.lead import LastLine, UnitsChanged
 from pcmklog.incidents.comparisons.runs import compare_runs, list_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
-from pcmklog.incidents.failures.successes import find_last_success, identify_other_fault, list_failures
+from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
 from pcmklog.incidents.grades import is_meaning_of_line, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -39,16 +39,19 @@ def compare_failure(
         return None
     focus = add_diagnosis(store, leads.focus, report)
     failed = next(iter(focus.failures), None)
-    success = find_last_success(store, failed, findings) if failed else None
-    comparison = Comparison(at=failed.at if failed else focus.onset, failed=failed, success=success)
-    ranked, triggers = leads.rank_changes(focus), [claim.at for claim in report.trigger if claim.at is not None]
+    ranked, criteria = leads.rank_changes(focus)
+    at, triggers = failed.at if failed else focus.onset, [claim.at for claim in report.trigger if claim.at is not None]
+    comparison = Comparison(at=at, failed=failed, success=criteria.success, errors=criteria.errors)
+    cited = {proof for claim in report.select_graded("cause") for proof in claim.evidence}
+    ranked = [lead for lead in ranked if lead.proof not in cited]
     if not is_open:
-        linked = [lead for lead in ranked if lead.change and lead.change.strength == "strong"]
+        acts = (lead for lead in ranked if not isinstance(lead.subject, UnitsChanged))  # a proven cause explains those
+        linked = [lead for lead in acts if lead.change and lead.change.strength == "strong"]
         changes = select_changes(linked, comparison, triggers)
-        return replace(comparison, changes=changes) if changes else None
+        return replace(comparison, changes=changes) if changes or comparison.errors else None
     comparison = _add_last_lines(store, comparison, report, leads)
     comparison = replace(comparison, changes=select_changes(ranked, comparison, triggers))
-    differences, new_lines = select_differences(leads, comparison), select_new_lines(leads, comparison)
+    differences, new_lines = select_differences(leads, comparison), select_new_lines(leads, comparison, cited)
     return replace(comparison, differences=differences, new_lines=new_lines)
 
 

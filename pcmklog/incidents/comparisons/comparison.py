@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess
+    from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess, LoggedError
     from pcmklog.incidents.comparisons.last_lines import ComparedLine
     from pcmklog.incidents.comparisons.lead import Lead
     from pcmklog.model import Line
@@ -59,7 +59,13 @@ class Comparison:
     other_values: tuple[tuple[LogLine, LogLine], ...] = ()  # one message in the failed run and in the good run
     versions: tuple[OtherVersion, ...] = ()
     starting_units: tuple[StartingUnit, ...] = ()
+    errors: tuple[LoggedError, ...] = ()  # from before a limit was reached, and of the collector's commands
     changes: tuple[Lead, ...] = ()
     differences: tuple[Lead, ...] = ()  # between the nodes, or from the previous boot
     new_lines: tuple[LogLine, ...] = ()
     has_withheld_lines: bool = False  # entries were removed because they quote applications
+
+    @property
+    def leading_change(self) -> Lead | None:
+        """The most relevant change, if its link to the failure is strong."""
+        return next((lead for lead in self.changes[:1] if lead.change and lead.change.strength == "strong"), None)

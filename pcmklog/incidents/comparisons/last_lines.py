@@ -5,11 +5,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from pcmklog.incidents.comparisons.new import BOOT_MARKS
 from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
 from pcmklog.incidents.failures.concern import RELAYED_TASK, Concern
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, find_beginning
-from pcmklog.incidents.failures.tied_lines import read_tied_lines, reports_trouble
+from pcmklog.incidents.failures.tied_lines import is_fatal, read_tied_lines, reports_trouble
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -18,6 +19,8 @@ from pcmklog.store import Store
 
 MAX_LAST_LINES = 6
 MAX_EARLIER_ERRORS = 2  # that take the place of last lines, because the first error often explains the later ones
+MAX_AGENT_LINES = 3  # next to lines of the program, which a talkative agent would otherwise displace
+MAX_FINAL_LINES = 3  # of a lost node, whatever they say
 MAX_CONTEXT = 2  # usual lines before the first new one
 MAX_COMPARED = 200  # different messages of each run
 ROUNDING_S = 1.0  # some logs have whole seconds
@@ -78,10 +81,13 @@ def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> 
 
 
 def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
-    """Return what any program logged up to the last line of a node, without the details of the cluster's daemons."""
-    lines = read_lines(store, last.node, last.ts - LAST_MOMENTS_S, last.ts)
-    is_detail = {line for line in lines if is_of_cluster(line) and line.level in ("info", "debug", "trace")}
-    return select_last_lines([line for line in lines if line.node and line not in is_detail])
+    """Return the very last lines of any program on a node, after the errors of its last seconds."""
+    logged = read_lines(store, last.node, last.ts - LAST_MOMENTS_S, last.ts)
+    details = {line for line in logged if is_of_cluster(line) and line.level in ("info", "debug", "trace")}
+    own = (line for line in logged if line.node and line not in details and not line.message.startswith(BOOT_MARKS))
+    lines = _drop_repeats(own)
+    errors = [line for line in lines[:-MAX_FINAL_LINES] if reports_trouble(line)]
+    return [ComparedLine(line) for line in (*errors, *lines[-MAX_FINAL_LINES:])][-MAX_LAST_LINES:]
 
 
 def _select_own(tied: Iterable[tuple[LogLine, Tie]]) -> list[LogLine]:
@@ -107,12 +113,25 @@ def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) ->
     informative = [line for line in distinct if not only_repeats_result(line)] or distinct
     usual = _drop_repeats(good)
     compared = [ComparedLine(line, bool(usual) and _find_similar(line, usual) is None) for line in informative]
+    compared = _limit_agent_lines(compared)
     earlier, last = compared[:-MAX_LAST_LINES], compared[-MAX_LAST_LINES:]
     errors = [one for one in earlier if reports_trouble(one.line) and (one.is_new or not usual)]
-    if errors := errors[:MAX_EARLIER_ERRORS]:
-        return [*errors, *last[len(errors) :]]
+    if errors:
+        gravest = next((one for one in errors[1:] if is_fatal(one.line)), None)
+        chosen = [errors[0], gravest] if gravest else errors[:MAX_EARLIER_ERRORS]
+        return [*chosen, *last[len(chosen) :]]
     first_new = next((place for place, one in enumerate(last) if one.is_new), 0)
     return last[max(first_new - MAX_CONTEXT, 0) :]
+
+
+def _limit_agent_lines(lines: list[ComparedLine]) -> list[ComparedLine]:
+    """Return the lines with only the last errors of the agent, if the program's own lines need the room."""
+    of_agent = [one for one in lines if AGENT.fullmatch(one.line.program)]
+    room = max(MAX_AGENT_LINES, MAX_LAST_LINES - (len(lines) - len(of_agent)))
+    if len(of_agent) == len(lines) or len(of_agent) <= room:
+        return lines
+    surplus = sorted(of_agent, key=lambda one: (reports_trouble(one.line), one.is_new))[:-room]
+    return [one for one in lines if one not in surplus]
 
 
 def only_repeats_result(line: LogLine) -> bool:

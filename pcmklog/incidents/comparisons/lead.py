@@ -150,7 +150,6 @@ class Lead(NamedTuple):
     first: float | None = None
     other_nodes: tuple[str, ...] = ()
     is_routine: bool = False
-    burst: tuple[Lead, ...] = ()  # the lesser leads whose lines are among its own
     change: RankedChange | None = None  # in the list of changes, its link to the failure
 
 

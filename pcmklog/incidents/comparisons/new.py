@@ -149,7 +149,7 @@ def _join_bursts(leads: Sequence[Lead]) -> list[Lead]:
         same = (place for place in sorted(places) if _is_same_burst(joined[place], line))
         if (place := next(same, None)) is not None:
             best = joined[place]
-            joined[place] = best._replace(lines=(*best.lines, line.proof, *lead.lines), burst=(*best.burst, lead))
+            joined[place] = best._replace(lines=(*best.lines, line.proof, *lead.lines))
         else:
             by_second.setdefault((lead.node, second), []).append(len(joined))
             joined.append(lead)

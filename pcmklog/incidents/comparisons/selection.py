@@ -1,6 +1,6 @@
 """Take the first entries of the lists of `pcmklog evidence` for the comparisons, without routine and mere effects."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from itertools import islice
 
 from pcmklog.incidents.comparisons.collect import Leads
@@ -19,7 +19,6 @@ LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0  # points
 SAME_SECOND_S = 1.0
 TYPING_S = 15.0  # from a command to its change of the CIB
 NEAR_BEFORE_S, NEAR_AFTER_S = 60.0, 30.0  # around a failure, in which a line needs no name in common with the failure
-BACKGROUND_S = 120.0  # before or after an incident; a message that is logged then too does not depend on the incident
 
 
 def select_changes(ranked: Sequence[Lead], comparison: Comparison, triggers: Sequence[float]) -> tuple[Lead, ...]:
@@ -50,13 +49,13 @@ def _is_trigger(lead: Lead, triggers: Sequence[float]) -> bool:
 def _may_matter(lead: Lead, comparison: Comparison) -> bool:
     """Return whether a change is more than routine, and whether no later success has shown it to be harmless."""
     change, subject = lead.change, lead.subject
-    if change is None:
+    if change is None or change.is_cleared:
         return False
     if isinstance(subject, Change):
         return _may_cib_change_matter(subject, comparison, has_strong_link=change.strength == "strong")
     if isinstance(subject, UnitsChanged) and subject.action == "failed" and lead.relations:
         return lead.relations[0].kind != "failed"  # that is the failure itself
-    return change.link.kind != "none" or not (change.is_before_success or lead.is_routine)
+    return change.link.kind != "none" or not lead.is_routine
 
 
 def _may_cib_change_matter(update: Change, comparison: Comparison, *, has_strong_link: bool) -> bool:
@@ -77,9 +76,10 @@ def select_differences(leads: Leads, comparison: Comparison) -> tuple[Lead, ...]
     return tuple(islice((lead for lead in further if lead.score >= LEAST_DIFFERENCE), MAX_DIFFERENCES))
 
 
-def select_new_lines(leads: Leads, comparison: Comparison) -> tuple[LogLine, ...]:
-    """Return the first unusual lines that the other comparisons do not show, in order of time."""
-    return tuple(sorted(islice(_list_new_lines(leads, comparison), MAX_NEW_LINES), key=lambda line: line.ts))
+def select_new_lines(leads: Leads, comparison: Comparison, cited: Container[object]) -> tuple[LogLine, ...]:
+    """Return the first unusual lines that are neither `cited` nor in another comparison, in order of time."""
+    lines = (line for line in _list_new_lines(leads, comparison) if line.proof not in cited)
+    return tuple(sorted(islice(lines, MAX_NEW_LINES), key=lambda line: line.ts))
 
 
 def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
@@ -91,8 +91,15 @@ def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
         line = lead.subject.line
         if line.proof in changes or list_message_words(line.message) in shown or _is_effect(line, comparison):
             continue
-        if _is_of_failure(lead, line, comparison) if lead.relations else _coincides(line, leads, comparison):
+        is_related = _shares_name(lead, comparison)
+        if _is_of_failure(lead, line, comparison) if is_related else _coincides(line, leads, comparison):
             yield line
+
+
+def _shares_name(lead: Lead, comparison: Comparison) -> bool:
+    """Return whether a lead shares a name with the failure.  A node or a link does not depend on any service."""
+    is_of_resource = comparison.failed is None or comparison.failed.kind == "operation"
+    return any(is_of_resource or relation.kind != "needed" for relation in lead.relations)
 
 
 def _is_effect(line: LogLine, comparison: Comparison) -> bool:
@@ -132,8 +139,8 @@ def _coincides(line: LogLine, leads: Leads, comparison: Comparison) -> bool:
         return True
     histories = leads.find_histories(line)
     is_on_several_nodes = len({history.node for history in histories}) > 1
-    is_earlier = any(history.first_ts < comparison.at - BACKGROUND_S for history in histories)
-    is_later = any(history.last_ts > focus.until + BACKGROUND_S for history in histories)
+    is_earlier = any(history.first_ts < comparison.at - NEAR_BEFORE_S for history in histories)
+    is_later = any(history.last_ts > focus.until + NEAR_AFTER_S for history in histories)
     if comparison.failed and comparison.failed.kind == "operation" and line.node != comparison.failed.node:
         return False
     return not (is_on_several_nodes or is_earlier or is_later)

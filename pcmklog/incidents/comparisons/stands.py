@@ -61,7 +61,7 @@ def list_stands(
         lead for lead in _list_cib(focus, relations) if any(one.kind in ("error", "word") for one in lead.relations)
     )
     leads += _list_cib(focus, relations) if focus.findings else named_by_errors
-    leads += list_doubts(store, focus, relations) if focus.findings else _list_settings(store, focus)
+    leads += _list_doubts(store, focus, relations) if focus.findings else _list_settings(store, focus)
     if focus.findings:
         leads += _list_membership(store, focus, relations)
         leads += (
@@ -71,7 +71,7 @@ def list_stands(
     return rank_leads(leads, LEAST)
 
 
-def list_doubts(store: Store, focus: Focus, relations: Relations) -> list[Lead]:
+def _list_doubts(store: Store, focus: Focus, relations: Relations) -> list[Lead]:
     """Return the failed checks, the rare settings, and how long what failed took otherwise."""
     return [*_list_traps(store, focus, relations), *_list_settings(store, focus), *_list_durations(store, focus)]
 

@@ -29,7 +29,6 @@ from pcmklog.store import Row, Store
 SETTLED_S = 30.0  # from a start to the monitor or the fault that shows that it was not good
 MIN_FLAPS = 2
 FENCING = "fencing"  # the operation of a fence device; its `resource` is the target
-PLACEMENT = "placement"  # stands for the start that the scheduler did not allow
 MAX_INPUTS = 12  # scheduler inputs that are searched for a success from before the logs
 RECORDED_OPERATION = compile_lazily(r"<lrm_rsc_op\s([^>]*)>")
 SAME_EVENT_S = 0.001
@@ -108,7 +107,7 @@ def _precedes_logged(recorded: LastSuccess, logged: Sequence[LastSuccess]) -> bo
 
 def _choose_operation(failed: Failed) -> str:
     """Only the first run of a monitor is logged, so the start is the last logged success before a failed monitor."""
-    return "start" if failed.operation in ("monitor", "probe", PLACEMENT) else failed.operation
+    return "start" if failed.operation in ("monitor", "probe") else failed.operation
 
 
 def _list_logged(store: Store, failed: Failed, findings: Sequence[Finding]) -> Iterator[LastSuccess]:

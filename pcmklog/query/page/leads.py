@@ -2,13 +2,12 @@
 
 from collections.abc import Collection, Sequence
 
-from pcmklog.incidents.comparisons.collect import find_leads, read_lead_lines
+from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
-from pcmklog.report.data.lines.applications import is_of_application
-from pcmklog.report.leads import write_lead_rows
+from pcmklog.report.leads import write_lead_lists
 
 MAX_LEADS = 12  # of each list
 
@@ -44,11 +43,6 @@ def collect_leads(
     causes = {proof for one in reports for claim in one.cause if claim.role == "cause" for proof in claim.evidence}
     changed = arrange_changes(leads.changed, cited, causes)
     lists = {"changed": changed, "differs": leads.differs, "new": leads.new, "stands": stands}
-    lines = read_lead_lines(store, [lead for found in lists.values() for lead in found[:MAX_LEADS]])
-    private = {proof for proof, line in lines.items() if not application_lines and is_of_application(store, line)}
-    row: Section = {"incident": incident.id}
+    best = {name: found[:MAX_LEADS] for name, found in lists.items()}
     with report.bind_day():
-        for name, found in lists.items():
-            allowed = [lead for lead in found[:MAX_LEADS] if private.isdisjoint((lead.proof, *lead.lines))]
-            row[name] = write_lead_rows(allowed, lines)
-    return row
+        return {"incident": incident.id, **write_lead_lists(store, best, application_lines=application_lines)}

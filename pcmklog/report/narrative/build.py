@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.report.narrative.brief import write_brief
 from pcmklog.report.narrative.cause import list_cause_sentences, quote_deciding_error, write_cause, write_error
-from pcmklog.report.narrative.changes import describe_leading_change
+from pcmklog.report.narrative.comparisons import describe_leading_change, word_comparisons
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.doubts import list_doubts, list_possible_causes
 from pcmklog.report.narrative.events import list_incident_rows
@@ -58,7 +58,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "cause": write_cause(case),
         "error": write_error(case),
         "deciding_error": quote_deciding_error(case),
-        "leading_change": describe_leading_change(case),
+        "leading_change": describe_leading_change(case.report),
         "factors": list_factors(case),
         "settings": list_deciding_settings(case),
         "explanation": write_explanation(case),
@@ -74,8 +74,6 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "violations": case.violations,
     }
     if case.report.comparison:
-        from pcmklog.report.narrative.comparisons import word_comparisons  # noqa: PLC0415 - an excerpt has none
-
         narrative["comparisons"] = word_comparisons(case.report, case.report.comparison)
     return narrative
 

@@ -13,6 +13,7 @@ from pcmklog.report.narrative.prose import (
     join_sentences,
     list_prose,
     make_sentence,
+    quote,
     quote_line,
     say,
     unmarked,
@@ -21,6 +22,7 @@ from pcmklog.report.narrative.types import ComparedValue, Comparisons, Prose
 from pcmklog.words import NOBODY, clock, format_iso
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.comparisons.changes.value import LoggedError
     from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion, StartingUnit
     from pcmklog.incidents.incident_report import IncidentReport
     from pcmklog.state.host.logs.records import LogLine
@@ -36,6 +38,7 @@ def word_comparisons(report: IncidentReport, comparison: Comparison) -> Comparis
     last_lines = ((_read_line(report, one.line), one.is_new) for one in comparison.last_lines)
     values = [*_pair_messages(report, comparison), *map(_pair_versions, comparison.versions)]
     differences = [_describe_unit(report, unit) for unit in comparison.starting_units]
+    differences += (describe_error(report, error) for error in comparison.errors)
     differences += (describe_difference(report, lead) for lead in comparison.differences)
     return {
         "introduction": _introduce_lines(comparison),
@@ -135,12 +138,33 @@ def describe_difference(report: IncidentReport, lead: Lead) -> Prose:
     return add_citation(say("On `<node>`, <difference>", node=lead.node, difference=sentence), line)
 
 
+def describe_error(report: IncidentReport, error: LoggedError) -> Prose:
+    """Return an error that a program repeated before the failure, or that a tool printed during the collection."""
+    if error.at is None:
+        template = "When the bundle was collected, `<program>` failed on `<node>` with <message>"
+    else:
+        template = "Before the failure, `<program>` logged <message> <count> times on `<node>`, beginning at <time>"
+    values = {"program": error.program, "node": error.node or NOBODY, "count": f"{error.times:,}"}
+    sentence = say(template, values, message=quote(error.message), time=clock(error.at))
+    return add_citation(sentence, report.read_line(error.proof))
+
+
+def describe_leading_change(report: IncidentReport) -> Prose:
+    """Return the most relevant change if its link to the failure is strong, for a view that has room for only one."""
+    change = report.comparison.leading_change if report.comparison else None
+    return describe_change(report, change) if change else []
+
+
+def word_change(lead: Lead) -> Prose:
+    """Return a change as a clause, without its time and node."""
+    return word_act(lead.subject) or unmarked(describe_subject(lead.subject))
+
+
 def describe_change(report: IncidentReport, lead: Lead) -> Prose:
     """Return who changed what, when and where."""
     when = "At an unknown time" if lead.at is None else f"At {clock(lead.at)}"
     where = compose(" on `<node>`", node=lead.node) if lead.node not in (None, NOBODY) and lead.node else []
-    act = word_act(lead.subject) or unmarked(describe_subject(lead.subject))
-    sentence = say("<when><where>, <act>", when=when, where=where, act=act)
+    sentence = say("<when><where>, <act>", when=when, where=where, act=word_change(lead))
     if isinstance(lead.subject, FileWritten) or lead.proof is None:  # only the time of the file shows the change
         return sentence
     return add_citation(sentence, report.read_line(lead.proof))

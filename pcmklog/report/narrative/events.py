@@ -7,15 +7,15 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
 from pcmklog.incidents.claims import concluded, observed
-from pcmklog.incidents.comparisons.changes.value import RankedChange
+from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.shown_events import ShownEntry
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.changes import word_change
 from pcmklog.report.narrative.claims import name_claim, word_entry
+from pcmklog.report.narrative.comparisons import word_change
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.entries import limit_rows, list_own_places, write_report_rows
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
@@ -188,9 +188,9 @@ def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | Non
     """Return the row of a cited event; None for a state or a conclusion, which no line dates."""
     subject, at = event.subject, event.at
     line = case.report.read_line(event.proofs[0]) if event.proofs else None
-    if isinstance(subject, RankedChange):
-        text = word_change(subject)
-        if subject.is_only_file_time:
+    if isinstance(subject, Lead):
+        text = make_sentence(word_change(subject))
+        if isinstance(subject.subject, FileWritten):  # only the time of the file shows the change
             line = None
     elif isinstance(subject, observed.Found):
         at, line, text = _word_finding(case, subject.finding, event)
@@ -279,7 +279,7 @@ def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
     if isinstance(event.subject, observed.Found):  # a line of a status output states its finding
         is_last_line = event.subject.finding.code in load_finding_roles()["dated_by_last_line"]
         return is_inferred(event.subject.finding) and (isinstance(proof, int) or is_last_line)
-    if isinstance(event.subject, RankedChange):
+    if isinstance(event.subject, Lead):
         return False
     if not isinstance(proof, int):
         return isinstance(event.subject, concluded.EffectStands) and proof.line <= 1

@@ -1,4 +1,4 @@
-"""Gather the changes that only the long list has, because a report shows them elsewhere or seldom needs them.
+"""Gather the events that count as changes although they seldom share an object with a failure.
 
 These are the administration of the cluster itself, and the logins, jobs, unit failures and actions of the hypervisor
 around the symptoms.

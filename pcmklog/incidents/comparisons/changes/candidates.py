@@ -68,7 +68,7 @@ Record = Activity | HostChange | CibChange | JobRun | UnitsChanged | FileWritten
 class Candidate(NamedTuple):
     """A change with the `record` from which it was read, and the objects that it touches.
 
-    One that `needs_link` is too common for a report to list it for being recent.
+    One that `needs_link` is too common to be listed for being recent.
     """
 
     change: RankedChange
@@ -179,16 +179,14 @@ def _describe_package(activity: Activity, author: Activity | None) -> Candidate:
         verb = "reinstalled" if old == new else "upgraded" if natural(old) < natural(new) else "downgraded"
     act = value.PackageChanged(verb, activity.subject, old, new)  # type: ignore[arg-type]
     tool = TOOLS.get(author.tool, "") if author else ""
-    user = author.user if author and not tool else ""
-    change = RankedChange(at=activity.ts, node=activity.node, user=user, tool=tool, act=act, proof=activity.proof)
+    change = RankedChange(at=activity.ts, node=activity.node, tool=tool, act=act, proof=activity.proof)
     classes = list_subsystems(f"package {verb} {activity.subject}")
     return Candidate(change, activity, (NamedObject("package", activity.subject), *classes))
 
 
 def _describe_command(activity: Activity) -> Candidate | None:
-    user = "" if activity.is_anonymous else activity.user
     change = RankedChange(
-        at=activity.ts, node=activity.node, user=user, act=value.CommandRan(activity.subject), proof=activity.proof
+        at=activity.ts, node=activity.node, act=value.CommandRan(activity.subject), proof=activity.proof
     )
     if activity.is_equivalent and (effects := list_effects(activity)):  # a package manager replaced a file
         act = value.FileModified(effects[0].target)
@@ -203,8 +201,7 @@ def _describe_host_change(host: HostChange) -> Candidate | None:
         if host.command
         else value.ModuleApplied(host.action, host.targets, host.arguments)
     )
-    user = "" if tool else host.user or ""
-    change = RankedChange(at=host.ts, node=host.node, user=user, tool=tool, act=act, proof=host.proof)
+    change = RankedChange(at=host.ts, node=host.node, tool=tool, act=act, proof=host.proof)
     if line := host.command or host.equivalent:  # an equivalent command only serves to classify the task
         activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
         return _read_command(change, host, activity._replace(tool=host.tool, is_undated=host.ts is None))
@@ -222,7 +219,7 @@ def _read_command(change: RankedChange, record: Record, activity: Activity) -> C
         return None
     if is_command_of_kind(command, "stops_cluster", "starts_cluster", "clears_unit_failure"):
         return None
-    if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only a reason for a placement can match these words
+    if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only the names of the cluster can match these words
         return Candidate(change, record, list_cluster_words(command), weigh_command(command, ()), needs_link=True)
     if is_command_of_kind(command, "reboots"):
         act = value.NodeRebooted(command) if isinstance(change.act, value.CommandRan) else change.act
@@ -277,9 +274,8 @@ def _list_cib_changes(store: Store) -> Iterator[Candidate]:
         values = [one for one in update.values if one.kind in ("parameter", "operation")]
         if not update.by_hand or update.program or not values:
             continue
-        user = update.typed.user if update.typed else update.user
         act = value.ClusterConfigured(update.edits)
-        change = RankedChange(at=update.ts, node=update.node, user=user or "", act=act, proof=update.proof)
+        change = RankedChange(at=update.ts, node=update.node, act=act, proof=update.proof)
         owners = dict.fromkeys(NamedObject("resource", one.owner) for one in values)
         is_minor = all(one.kind == "operation" or one.owner in update.created for one in values)
         yield Candidate(change, update, tuple(owners), MINOR if is_minor else USUAL, needs_link=True)
@@ -331,7 +327,7 @@ def describe_job(store: Store, run: JobRun) -> Candidate:
     """Return the run of a job, with the objects of its command and of its collected script."""
     lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
     objects = dict.fromkeys(one for line in lines for one in _list_specific(line))
-    change = RankedChange(at=run.began, node=run.node, user=run.user, act=value.JobRan(run.name), proof=run.proof)
+    change = RankedChange(at=run.began, node=run.node, act=value.JobRan(run.name), proof=run.proof)
     return Candidate(change, run, tuple(objects), UNKNOWN_EFFECT, needs_link=True)
 
 

@@ -1,15 +1,16 @@
-"""Derive from a failure the links and the scope by which changes are ranked.  Every list of changes uses these."""
+"""Derive from a failure the links and the scope by which changes are ranked."""
 
 from collections.abc import Iterable, Sequence
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.comparisons.changes import errors, needs, surroundings
+from pcmklog.incidents.comparisons.changes.background import LOOK_BACK_S
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, list_candidates
-from pcmklog.incidents.comparisons.changes.differences import link_differences, select_differences
+from pcmklog.incidents.comparisons.changes.differences import link_differences
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems
-from pcmklog.incidents.comparisons.changes.value import Difference, Failed, LastSuccess, Link, LoggedError
+from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess, Link, LoggedError
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.failures.footprints import list_mounts
@@ -30,15 +31,14 @@ class Criteria(NamedTuple):
     candidates: Sequence[Candidate]
     links: Sequence[Link]
     scope: Scope
-    cib: Cib | None = None
     success: LastSuccess | None = None
-    differences: Sequence[Difference] = ()
-    earlier_error: LoggedError | None = None
-    collected_error: LoggedError | None = None
+    errors: tuple[LoggedError, ...] = ()  # that lead back from the failure
 
 
 def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], differs: Iterable[Lead]) -> Criteria:
-    """Return the criteria for a focus that has failures.  `findings` are those of the whole cluster."""
+    """Return the criteria for a focus.  `findings` are those of the whole cluster."""
+    if not focus.failures:
+        return _make_criteria_for_time(store, focus)
     failed, nodes = focus.failures[0], [one.node for one in focus.failures]
     candidates = list_candidates(store, nodes, failed.at + SLACK_S)
     saved = find_input(store, failed.at) or find_input(store)
@@ -51,18 +51,28 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     if collected:
         messages.append(collected.message)
     links = [link for message in messages for link in needs.link_error(message)]
-    links += (link for one in earlier for link in needs.link_text("earlier error", one.message, one.program))
+    links += (link for one in earlier for link in needs.link_text("earlier error", one.message))
     links = needs.merge_links(links, list_standing_links(store, failed, cib, [focus.title, *messages]))
     links += surroundings.resolve_symlinks([*links], (effect for one in candidates for effect in one.effects))
 
     def read_line(proof: int | Line) -> Evidence | None:
         return next(iter(store.evidences([proof], most=1)[0]), None)
 
-    differences = select_differences(differs, make_linker(store, links), read_line)
-    links += link_differences(differences)
+    links += link_differences(differs, make_linker(store, links), read_line)
     successes = {one: find_last_success(store, one, findings) for one in focus.failures}
     scope = _make_scope(store, successes, cib, is_slow=any(map(errors.shows_late, messages)))
-    return Criteria(candidates, links, scope, cib, successes[failed], differences, next(iter(earlier), None), collected)
+    return Criteria(candidates, links, scope, successes[failed], (*earlier[:1], *filter(None, [collected])))
+
+
+def _make_criteria_for_time(store: Store, focus: Focus) -> Criteria:
+    """Return the criteria where nothing is known to have failed: a change counts on any node, the latest most."""
+    nodes = [row.name for row in store.table("node")]
+    at = focus.onset if focus.findings else focus.last_symptom
+    bounds = dict.fromkeys(nodes or [""], focus.since - LOOK_BACK_S)
+    # A finding may go back to an old change, whereas a time range is about its own changes.
+    cleared = frozenset() if focus.findings else frozenset(bounds)
+    scope = Scope(at=at, bounds=bounds, cleared=cleared, history=read_change_history(store))
+    return Criteria(list_candidates(store, (), at), (), scope)
 
 
 def make_linker(store: Store, links: Iterable[Link]) -> Linker:

@@ -33,7 +33,6 @@ from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.software.facts import find_software, list_other_names, list_port_units
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.placement.needs import collect_reachable, map_predecessors, map_primaries
-from pcmklog.state.placement.reasons import Reason
 from pcmklog.store import Store
 
 MAX_DEPENDENCIES = 12
@@ -60,9 +59,9 @@ LINK_BY_RELATION: Mapping[RelationKind, LinkKind] = {
 }
 
 
-def link_text(kind: LinkKind, text: str, owner: str = "") -> list[Link]:
+def link_text(kind: LinkKind, text: str) -> list[Link]:
     """Return a link for each object in an error or another text."""
-    return [Link(kind, found, owner) for found in list_objects(text)]
+    return [Link(kind, found) for found in list_objects(text)]
 
 
 def link_error(message: str) -> list[Link]:
@@ -72,7 +71,7 @@ def link_error(message: str) -> list[Link]:
     if reason is None or reason.name != "address in use":
         return links
     ports = [one.name for one in list_objects(message) if one.kind == "port"]
-    holders = (Link("port", NamedObject("unit", unit), source=port) for port in ports for unit in list_port_units(port))
+    holders = (Link("port", NamedObject("unit", unit)) for port in ports for unit in list_port_units(port))
     return [*links, *holders]
 
 
@@ -93,7 +92,7 @@ def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:
     resources = list_failed_resources(failed, cib)
     links = [link for resource in resources for link in _link_resource(store, resource, failed.node)]
     names = [resource.id for resource in resources] or [failed.resource]
-    links += (Link("software", NamedObject("resource", name), name) for name in names)
+    links += (Link("software", NamedObject("resource", name)) for name in names)
     units = {link.needed.name for link in links if link.needed and (link.kind, link.needed.kind) == ("unit", "unit")}
     if units and failed.operation == "monitor":
         links += surroundings.link_companions(store, failed, units)
@@ -101,7 +100,7 @@ def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:
     for resource in list_dependencies(failed, cib):
         own = (link for link in _link_resource(store, resource, failed.node) if link.kind != "agent")
         links += (link._replace(kind="dependency") for link in own)
-        links.append(Link("dependency", NamedObject("resource", resource.id), resource.id))
+        links.append(Link("dependency", NamedObject("resource", resource.id)))
     return links
 
 
@@ -125,44 +124,43 @@ def list_dependencies(failed: Failed, cib: Cib | None) -> list[Resource]:
 def _link_daemon(store: Store, failed: Failed) -> Iterator[Link]:
     daemons = footprints.load_footprints()["daemon"]
     for unit in dict.fromkeys((failed.resource, "corosync")):  # every other daemon needs Corosync
-        title = daemons[unit]["title"]
         needs = [*footprints.list_daemon_needs(store, unit, failed.node)]
-        links = [_link_need(need, title) for need in needs]
+        links = [_link_need(need) for need in needs]
         unit_files = [need.name for need in needs if need.part == "unit file"]
-        yield from surroundings.link_files(store, failed.node, unit_files, title)
+        yield from surroundings.link_files(store, failed.node, unit_files)
         libraries = (name for name in daemons[unit].get("libraries", "").split("|") if name.isidentifier())
-        links += (Link("software", NamedObject("library", f"lib{name}"), title) for name in libraries)
+        links += (Link("software", NamedObject("library", f"lib{name}")) for name in libraries)
         yield from (link if unit == failed.resource else link._replace(kind="dependency") for link in links)
     for row in store.settings("corosync.conf", "nodelist.%addr", failed.node):
         found = (one for one in list_objects(row.value) if one.kind == "address")
-        yield from (Link("configured", one, "Corosync", "corosync.conf") for one in found)
+        yield from (Link("configured", one) for one in found)
 
 
 def _link_resource(store: Store, resource: Resource, node: str) -> Iterator[Link]:
     needs = [*footprints.list_resource_needs(store, resource, node)]
     for need in needs:
-        link = _link_need(need, resource.id)
+        link = _link_need(need)
         is_agent_package = need.part == "package" and "agents" in need.name
         yield link._replace(kind="agent") if is_agent_package else link
     yield from _link_parameters(resource)
     software = resource.software
-    yield from (Link("software", NamedObject("unit", unit), resource.id) for unit in software.units)
-    yield from (Link("software", NamedObject("port", port), resource.id) for port in software.ports)
-    yield from (Link("software", NamedObject("name", tool), resource.id) for tool in software.tools)
+    yield from (Link("software", NamedObject("unit", unit)) for unit in software.units)
+    yield from (Link("software", NamedObject("port", port)) for port in software.ports)
+    yield from (Link("software", NamedObject("name", tool)) for tool in software.tools)
     accounts = (footprints.find_account(resource), *software.usual_accounts)
-    yield from (Link("software", NamedObject("user", name), resource.id) for name in accounts if name)
+    yield from (Link("software", NamedObject("user", name)) for name in accounts if name)
     places = [need.name for need in needs if need.part in ("parameter", "unit file", "own")]
     configuration = [*footprints.fill_paths(resource, software.configuration)]
-    yield from (Link("software", NamedObject("path", path), resource.id) for path in configuration)
-    yield from surroundings.link_files(store, node, [*places, *configuration], resource.id)
+    yield from (Link("software", NamedObject("path", path)) for path in configuration)
+    yield from surroundings.link_files(store, node, [*places, *configuration])
 
 
-def _link_need(need: footprints.Need, owner: str) -> Link:
+def _link_need(need: footprints.Need) -> Link:
     kind = "path" if need.name.startswith("/") else KIND_BY_PART.get(need.part, "name")
     link_kind = LINK_BY_PART.get(need.part, "software")
     if link_kind == "parameter" and not need.source:
         link_kind = "software"
-    return Link(link_kind, NamedObject(kind, need.name), owner, need.source)
+    return Link(link_kind, NamedObject(kind, need.name))
 
 
 def _link_parameters(resource: Resource) -> Iterator[Link]:
@@ -171,15 +169,7 @@ def _link_parameters(resource: Resource) -> Iterator[Link]:
         if SECRET.search(name) or name.startswith("pcmk_") or is_general(value):
             continue
         found = list_objects(f"{name}={value}" if name.endswith("port") else value)
-        yield from (Link("parameter", one, resource.id, name) for one in found)
-
-
-def link_placement(reasons: Iterable[Reason]) -> Iterator[Link]:
-    """Yield the tickets, attributes, options and constraints that kept a resource from running."""
-    for reason in reasons:
-        names = (reason.subject, *reason.attributes, *reason.ids, "" if reason.subject else reason.kind)
-        specific = (name for name in names if name and name not in (reason.resource, reason.node))
-        yield from (Link("placement", NamedObject("cluster word", name), reason.resource) for name in specific)
+        yield from (Link("parameter", one) for one in found)
 
 
 class Relations:

@@ -13,7 +13,6 @@ from pcmklog.incidents.comparisons.changes.value import (
     FileModified,
     Link,
     LinkKind,
-    PackageChanged,
     RankedChange,
     Strength,
 )
@@ -25,7 +24,7 @@ from pcmklog.state.history.changes import ChangeHistory
 POINTS: Mapping[LinkKind, float] = {
     "error": 10.0, "earlier error": 10.0, "parameter": 8.0, "unit": 8.0, "port": 8.0, "agent": 7.0,
     "software": 7.0, "configured": 7.0, "difference": 6.0, "dependency": 5.0, "account": 8.0, "companion": 8.0,
-    "symlink": 9.0, "placement": 10.0, "error class": 7.0, "subsystem": 4.5,
+    "symlink": 9.0, "error class": 7.0, "subsystem": 4.5,
 }  # fmt: skip
 CLASS_LINKS = ("error class", "subsystem")
 INDIRECT_LINKS = ("software", "difference", "dependency")  # these are strong only if the class of the error agrees
@@ -41,11 +40,11 @@ LEAST_LINK = 3.0
 BEFORE_SUCCESS, UNDONE, UNDATED, ON_PEER, ROUTINE = 0.75, 0.6, 0.9, 0.6, 0.6  # the shares that are left
 ON_SEVERAL = 0.7  # the share of an unlinked change that was also made on other nodes
 INSTALLATION = 0.6  # the share of a modification time before the last success, which is often that of the setup
-OUT_OF_SCOPE = 0.3  # the share in the long list of a change that a report would not list
+OUT_OF_SCOPE = 0.3  # the share of a change outside the scope
 MAX_REPEATS = 4  # of a change on one node; more are routine
 RECENCY, HALF_RECENCY_S = 1.0, 600.0
 REACHING_LINKS = ("error", "earlier error", "difference")
-MAX_CHANGES, MAX_UNLINKED, MAX_UNLINKED_WITH_LINKED, MAX_CHECKED = 5, 3, 2, 20
+MAX_LINKED, MAX_CHECKED = 5, 20
 MAX_CANDIDATES = 10_000  # different changes that are compared; the latest are kept
 
 
@@ -123,8 +122,6 @@ class Scope:
     cleared: frozenset[str] = frozenset()
     shared_directories: Sequence[str] = ()
     involves_peers: bool = False  # as a join or a fencing operation does
-    other_failures: Linker = field(default_factory=Linker)  # of other incidents
-    lists_unlinked: bool = True
     lists_all: bool = False  # a change outside the scope only counts less
     history: ChangeHistory = field(default_factory=ChangeHistory)
 
@@ -139,28 +136,19 @@ class Rated(NamedTuple):
     is_late: bool = False  # it was made after the failure
 
 
-def rank_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[RankedChange], int]:
-    """Return the most relevant changes, and the number of further ones since the last success."""
-    chosen, left_out = choose_changes(candidates, linker, scope)
-    return [*map(conclude_change, chosen)], left_out
-
-
 def conclude_change(rated: Rated) -> RankedChange:
     """Return a change with the strength of its link.  The times of two files do not show the same change."""
     change = replace(rated.change, strength=_find_strength(rated))
     return replace(change, other_nodes=()) if change.is_only_file_time else change
 
 
-def choose_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[Rated], int]:
-    """Return what `rank_changes` does, with the points of the changes."""
-    ranked = _rank(candidates, linker, scope)
-    chosen = _choose(ranked[:MAX_CHECKED])
-    listed = {one.change for one in chosen}
-    return chosen, sum(not one.change.is_before_success for one in ranked if one.change not in listed)
+def list_linked_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
+    """Return the most relevant changes within the scope that share an object with the failure."""
+    return [one for one in _rank(candidates, linker, scope)[:MAX_CHECKED] if one.change.is_linked][:MAX_LINKED]
 
 
 def rank_all_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
-    """Return every change, the most relevant first, including those that the scope excludes from a report."""
+    """Return every change, the most relevant first, including those outside the scope."""
     return _rank(candidates, linker, replace(scope, lists_all=True))
 
 
@@ -202,7 +190,7 @@ def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> Rated |
     others = sorted(node for node in last if node and node != change.node)
     if others and candidate.needs_link and matches and matches[0].shared == WORKLOAD:  # it runs everywhere
         return None
-    change = replace(change, other_nodes=tuple(others), is_before_success=_is_before_success(change, scope))
+    change = replace(change, other_nodes=tuple(others), is_cleared=not _weigh_time(candidate, matches, scope))
     rated = _rate_matches(candidate._replace(change=change), matches, linker, scope)
     if not rated.change.is_linked and not scope.bounds.keys() >= set(others):
         share *= ON_SEVERAL
@@ -219,7 +207,7 @@ def _weigh_scope(candidate: Candidate, matches: Sequence[Match], scope: Scope) -
     for_place, for_time = _weigh_place(candidate, matches, scope), _weigh_time(candidate, matches, scope)
     if scope.lists_all:
         return (for_place or OUT_OF_SCOPE) * (for_time or OUT_OF_SCOPE)
-    return for_place * for_time if matches or _is_listed_unlinked(candidate, scope) else 0.0
+    return for_place * for_time if matches else 0.0
 
 
 def _select_matches(candidate: Candidate, linker: Linker) -> list[Match]:
@@ -302,13 +290,6 @@ def _weigh_time(candidate: Candidate, matches: Sequence[Match], scope: Scope) ->
     return BEFORE_SUCCESS * (INSTALLATION if is_only_modified else 1.0)
 
 
-def _is_listed_unlinked(candidate: Candidate, scope: Scope) -> bool:
-    """Return whether a change is listed for being recent; not if it concerns what failed in another incident."""
-    if candidate.needs_link or not scope.lists_unlinked:
-        return False
-    return all(match.link.kind in CLASS_LINKS for match in scope.other_failures.match(candidate.objects))
-
-
 def _weigh_rarity(rated: Rated, sharers: int) -> Rated:
     if rated.change.link.kind == "none":
         return rated
@@ -322,20 +303,5 @@ def _weigh_undoing(rated: Rated, scope: Scope) -> Rated:
         return rated
     effects = [one for one in scope.history.list_between(at, at) if one.activity.proof == rated.change.proof]
     if effects and all(scope.history.find_end(effect).at < scope.at for effect in effects):
-        undone = replace(rated.change, is_undone=True)
-        return rated._replace(change=undone, points=rated.points * UNDONE, is_convincing=False)
+        return rated._replace(points=rated.points * UNDONE, is_convincing=False)
     return rated
-
-
-def _choose(ranked: Sequence[Rated]) -> list[Rated]:
-    """Keep the linked changes and a few others; one unlinked package stands for a whole update."""
-    packages = [one for one in ranked if one.change.link.kind == "none" and isinstance(one.change.act, PackageChanged)]
-    kept = [one for one in ranked if one not in packages[1:]]
-    unlinked = [one for one in kept if not _is_related(one.change)]
-    surplus = unlinked[MAX_UNLINKED if unlinked == kept else MAX_UNLINKED_WITH_LINKED :]
-    return [one for one in kept if one not in surplus][:MAX_CHANGES]
-
-
-def _is_related(change: RankedChange) -> bool:
-    is_of_whole_class = change.shared is not None and change.shared.kind == "subsystem"
-    return change.is_linked or (change.link.kind == "error class" and is_of_whole_class)

@@ -24,13 +24,13 @@ SWITCHES_USER = compile_lazily(r"\(to ([\w.-]+)\) root on none|pam_unix\(runuser
 MAY_SWITCH_USER = re.compile(rb"\(to |runuser")
 
 
-def link_files(store: Store, node: str, places: Collection[str], owner: str) -> list[Link]:
+def link_files(store: Store, node: str, places: Collection[str]) -> list[Link]:
     """Return the objects in the collected files at or below some places, and in the files that those refer to."""
-    links = [*_link_lines(_read_files(store, node, places), owner)]
+    links = [*_link_lines(_read_files(store, node, places))]
     needed = [link.needed for link in links if link.needed]
     included = {one.name for one in needed if one.kind == "path"}
     included |= {f"{UNIT_DIRECTORY}/{one.name}.service" for one in needed if one.kind == "unit"}
-    return [*links, *_link_lines(_read_files(store, node, included.difference(places)), owner)]
+    return [*links, *_link_lines(_read_files(store, node, included.difference(places)))]
 
 
 def _read_files(store: Store, node: str, places: Collection[str]) -> dict[str, list[FileLine]]:
@@ -49,18 +49,18 @@ def _read_files(store: Store, node: str, places: Collection[str]) -> dict[str, l
     return dict([*files.items()][:MAX_FILES])
 
 
-def _link_lines(files: dict[str, list[FileLine]], owner: str) -> Iterator[Link]:
-    for path, lines in files.items():
+def _link_lines(files: dict[str, list[FileLine]]) -> Iterator[Link]:
+    for lines in files.values():
         texts = (line.text.replace("=-/", "=/") for line in lines[:MAX_LINES])  # systemd's mark of an optional file
         found = (one for text in texts for one in list_objects(text) if one.kind in VALUE_KINDS)
-        yield from (Link("configured", one, owner, path) for one in found)
+        yield from (Link("configured", one) for one in found)
 
 
 def link_accounts(store: Store, failed: Failed) -> Iterator[Link]:
     """Yield the accounts to which root switched without a terminal during a failed operation, as agents do."""
     for line in read_lines(store, failed.node, failed.at - OPERATION_S, failed.at + 1, having=MAY_SWITCH_USER):
         if (match := SWITCHES_USER.search(line.message)) and not is_general(name := match[1] or match[2]):
-            yield Link("account", NamedObject("user", name), failed.resource)
+            yield Link("account", NamedObject("user", name))
 
 
 def link_companions(store: Store, failed: Failed, units: Collection[str]) -> Iterator[Link]:
@@ -70,7 +70,7 @@ def link_companions(store: Store, failed: Failed, units: Collection[str]) -> Ite
     own = [step for name, step in stops if name in units]
     first = next((step for step in reversed(own) if step.action == "stopping"), own[-1] if own else None)
     for dependency in list_stop_dependencies(store, first.node, first.name, first.ts) if first else ():
-        yield Link("companion", NamedObject("unit", dependency.step.name.removesuffix(".service")), failed.resource)
+        yield Link("companion", NamedObject("unit", dependency.step.name.removesuffix(".service")))
 
 
 def resolve_symlinks(links: Sequence[Link], effects: Iterable[Change]) -> Iterator[Link]:
@@ -81,4 +81,4 @@ def resolve_symlinks(links: Sequence[Link], effects: Iterable[Change]) -> Iterat
         for link in links:
             if link.needed and link.needed.kind == "path" and is_within(link.needed.name, symlink):
                 resolved = NamedObject("path", place + link.needed.name.removeprefix(symlink))
-                yield Link("symlink", resolved, link.owner, link.needed.name)
+                yield Link("symlink", resolved)

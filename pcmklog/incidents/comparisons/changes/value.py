@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 
 LinkKind = Literal[
     "error", "earlier error", "agent", "parameter", "unit", "software", "configured", "dependency", "difference",
-    "port", "definition", "account", "companion", "symlink", "placement", "error class", "subsystem", "none",
+    "port", "definition", "account", "companion", "symlink", "error class", "subsystem", "none",
 ]  # fmt: skip
 Strength = Literal["strong", "weak", "none"]
 
@@ -88,7 +88,7 @@ class ClusterConfigured(NamedTuple):
 
 
 class HostEvent(NamedTuple):
-    """A login, an action of the hypervisor, or another event that only the long list of changes has."""
+    """A login, an action of the hypervisor, or another event around the failure."""
 
     event: str
 
@@ -100,16 +100,10 @@ Act = (
 
 
 class Link(NamedTuple):
-    """Why an object matters to the failure.
-
-    `needed` is the object as the failure has it.  `owner` is the resource, daemon or program to which it belongs, and
-    `source` is the parameter or file that mentions it.
-    """
+    """Why an object matters to the failure.  `needed` is the object as the failure has it."""
 
     kind: LinkKind
     needed: NamedObject | None = None
-    owner: str = ""
-    source: str = ""
 
 
 NO_LINK = Link("none")
@@ -117,20 +111,18 @@ NO_LINK = Link("none")
 
 @dataclass(frozen=True, kw_only=True)
 class RankedChange:
-    """One entry of the list.  `user` and `tool` are empty if the log does not identify them."""
+    """One entry of the list.  `tool` is empty if the log identifies none."""
 
     at: float | None
     node: str | None
-    user: str = ""
     tool: str = ""
     act: Act
     proof: Line
     shared: NamedObject | None = None
     link: Link = NO_LINK
-    strength: Strength = "none"  # a strong link is worth mentioning next to the root cause
+    strength: Strength = "none"  # a strong link is shown even next to a root cause
     other_nodes: tuple[str, ...] = ()  # on which the same change was made
-    is_before_success: bool = False  # it is listed because that success does not clear it
-    is_undone: bool = False  # a later change took it back before the failure
+    is_cleared: bool = False  # a later success shows that it was harmless
 
     @property
     def is_only_file_time(self) -> bool:
@@ -143,16 +135,6 @@ class RankedChange:
         return self.link.kind not in ("error class", "subsystem", "none")
 
 
-class Difference(NamedTuple):
-    """A file, listing, package or setting that differs between the nodes, and shares an object with the failure."""
-
-    name: str
-    shared: NamedObject
-    link: Link
-    proof: int | Line | None
-    objects: tuple[NamedObject, ...] = ()  # all that it mentions
-
-
 class LoggedError(NamedTuple):
     """An error that a program logged several `times` from `at` on.  The output of a collected command has no time."""
 
@@ -162,23 +144,3 @@ class LoggedError(NamedTuple):
     proof: Line
     at: float | None = None
     times: int = 1
-
-
-@dataclass(frozen=True, kw_only=True)
-class SinceSuccess:
-    """What changed since something last worked.  `changes` and `differences` have the most relevant entry first."""
-
-    failed: Failed
-    success: LastSuccess | None
-    changes: tuple[RankedChange, ...]
-    left_out: int = 0  # further changes
-    differences: tuple[Difference, ...] = ()
-    earlier_error: LoggedError | None = None  # that preceded the exhaustion of a resource
-    collected_error: LoggedError | None = None  # of a command that the collector ran
-    nodes_without_package_log: tuple[str, ...] = ()  # only if the first change is that of a package
-    has_withheld_lines: bool = False  # entries were removed because they quote applications
-
-    @property
-    def is_success_on_peer(self) -> bool:
-        """Whether the logs show the last success only on another node."""
-        return self.success is not None and self.success.node != self.failed.node

@@ -1,4 +1,4 @@
-"""Keep the lines of applications out of the changes since the last success, before any sentence is made of them."""
+"""Keep the lines of applications out of the comparisons, before any sentence is made of them."""
 
 from collections.abc import Container, Sequence
 from dataclasses import replace
@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from pcmklog.report.data.lines.applications import is_of_application, list_evidence
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.comparisons.changes.value import Difference, LoggedError, RankedChange
     from pcmklog.incidents.comparisons.lead import Lead
     from pcmklog.incidents.incident_report import IncidentReport
     from pcmklog.model import Line, Section
@@ -17,7 +16,7 @@ if TYPE_CHECKING:
 def withhold_changes(store: Store, incidents: Sequence[IncidentReport], report: Section) -> list[IncidentReport]:
     """Return the incidents without the changes and errors that only an uncited line of an application shows."""
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
-    return [_reduce_comparison(store, _reduce_incident(store, incident, cited), cited) for incident in incidents]
+    return [_reduce_comparison(store, incident, cited) for incident in incidents]
 
 
 def _reduce_comparison(store: Store, incident: IncidentReport, cited: Container[tuple[str, int]]) -> IncidentReport:
@@ -36,36 +35,9 @@ def _reduce_comparison(store: Store, incident: IncidentReport, cited: Container[
         comparison,
         last_lines=tuple(one for one in comparison.last_lines if is_allowed(one.line.proof)),
         other_values=tuple(pair for pair in comparison.other_values if all(is_allowed(line.proof) for line in pair)),
+        errors=tuple(error for error in comparison.errors if is_allowed(error.proof)),
         changes=select_leads(comparison.changes),
         differences=select_leads(comparison.differences),
         new_lines=tuple(line for line in comparison.new_lines if is_allowed(line.proof)),
     )
     return replace(incident, comparison=replace(reduced, has_withheld_lines=reduced != comparison))
-
-
-def _reduce_incident(store: Store, incident: IncidentReport, cited: Container[tuple[str, int]]) -> IncidentReport:
-    since = incident.since_success
-    if since is None:
-        return incident
-
-    def is_allowed(entry: RankedChange | Difference | LoggedError) -> bool:
-        line = None if entry.proof is None else incident.read_line(entry.proof)
-        return line is None or (line.file, line.line) in cited or not is_of_application(store, line)
-
-    def filter_error(error: LoggedError | None) -> LoggedError | None:
-        return error if error and is_allowed(error) else None
-
-    earlier_error = filter_error(since.earlier_error)
-
-    def may_be_listed(entry: RankedChange | Difference) -> bool:
-        quotes_withheld_error = entry.link.kind == "earlier error" and earlier_error is None
-        return is_allowed(entry) and not quotes_withheld_error
-
-    reduced = replace(
-        since,
-        changes=tuple(filter(may_be_listed, since.changes)),
-        differences=tuple(filter(may_be_listed, since.differences)),
-        earlier_error=earlier_error,
-        collected_error=filter_error(since.collected_error),
-    )
-    return replace(incident, since_success=replace(reduced, has_withheld_lines=reduced != since))

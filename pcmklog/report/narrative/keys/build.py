@@ -6,14 +6,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.observed import NoPlace
-from pcmklog.incidents.comparisons.best import BestLeads
 from pcmklog.incidents.explain import MAX_DIAGNOSED, select_detailed
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.data.result import Result, list_leading_traps
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.narrative.keys.overview import build_overview
 from pcmklog.report.narrative.keys.scope import (
     describe_assumed_year,
@@ -23,6 +21,7 @@ from pcmklog.report.narrative.keys.scope import (
 from pcmklog.report.narrative.keys.types import (
     Entry,
     Incident,
+    LeadRow,
     LineEntry,
     Note,
     Postmortem,
@@ -45,7 +44,7 @@ MAX_INCIDENTS = 10
 MAX_FURTHER, MAX_NOTES = 40, 12
 MAX_TRAPS = 4
 
-FindLeads = Callable[[IncidentReport], BestLeads]
+FindLeads = Callable[[IncidentReport], dict[str, list[LeadRow]]]
 CUT_OFF = "LOG003"
 GET_COMPLETE_COPY = "Get a complete copy of the files that could not be read, and analyse the bundle again."
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
@@ -181,11 +180,7 @@ def _add_details(
     for incident in (one for one in incidents if one["id"] in by_id):
         whole = by_id[incident["id"]]
         if find_leads and not whole.is_abridged:
-            best = find_leads(whole)
-            with whole.bind_day():
-                incident["leads"] = {
-                    name: write_lead_rows(leads, best.lines) for name, leads in best.lists.items() if leads
-                }
+            incident["leads"] = find_leads(whole)
         incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
 
 

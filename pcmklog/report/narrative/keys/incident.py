@@ -9,12 +9,12 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.conclusions import describe_grounds, describe_reactions
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.model import Line
 from pcmklog.report import wording
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.narrative.claims import word_mechanism
 from pcmklog.report.narrative.keys import claim_entries
 from pcmklog.report.narrative.keys.claim_entries import make_claim_entry, write_claim
+from pcmklog.report.narrative.keys.comparisons import add_comparison_entries
 from pcmklog.report.narrative.keys.key_steps import list_key_steps
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
 from pcmklog.report.narrative.keys.types import Entry, Incident, Steps, make_entry, omit_from_summary
@@ -104,16 +104,13 @@ def _add_causes(incident: Incident, report: IncidentReport) -> None:
 def _add_circumstances(incident: Incident, report: IncidentReport) -> None:
     """Add the entries on what else happened, and on what is not the cause."""
     incident["reactions"] = [*_write_reactions(report)]
-    incident["key_lines"] = _write_key_lines(report)
     incident["nearby"] = [*claim_entries.write_chain_entries(report, report.nearby)]
     incident["worse"] = [*claim_entries.write_factors(report)]
     incident["related"] = claim_entries.write_related(report)
     incident["ruled_out"] = [claim_entries.write_dismissed(report, claim) for claim in report.ruled_out]
     incident["no_link"] = [claim_entries.write_dismissed(report, claim) for claim in report.no_link]
-    if report.since_success:
-        from pcmklog.report.narrative.keys.changes_since import write_changes_since  # noqa: PLC0415 - few have any
-
-        incident["changes_since"] = write_changes_since(report.since_success, report.read_line)
+    if report.comparison:
+        add_comparison_entries(incident, report, report.comparison)
 
 
 def _write_evidence(report: IncidentReport, cause: Sequence[Entry]) -> list[Entry]:
@@ -183,17 +180,6 @@ def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
         from pcmklog.report.narrative.keys.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 
         yield from write_decisions(report.decisions, report.read_line, has_cause=report.grade == "cause")
-
-
-def _write_key_lines(report: IncidentReport) -> list[Entry]:
-    """Return the lines, unless there is only that of the failure, or the proof is the command that left a node out."""
-    is_commanded = report.root.variant == "left-out" and isinstance(report.root.evidence[0], Line)
-    if is_commanded or not report.key_lines:
-        return []
-    from pcmklog.report.narrative.keys.key_lines import write_key_lines  # noqa: PLC0415 - a paste has no leads
-
-    entries = [*write_key_lines(report)]
-    return entries if entries[1:] else []
 
 
 def _describe_lack(report: IncidentReport) -> str:

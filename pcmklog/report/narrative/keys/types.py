@@ -5,7 +5,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.keys.plan_parts import KeyStep, PlanStep
-from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative, Prose
+from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
@@ -61,14 +61,12 @@ class Entry(TypedDict):
     basis: str | None  # of the claim: logged, inferred, same time, not in the logs, or notes
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
-    clause: NotRequired[Prose]  # under `key_lines`: the text with typed names
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
     is_omitted: NotRequired[bool]  # from short views, to which it adds no fact
     is_for_engineer: NotRequired[bool]  # it only refers to a command of pcmklog
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
-    needs_proof: NotRequired[bool]  # under `key_lines`: the text means nothing without its line
     is_main_fact: NotRequired[bool]  # under `failure`: a further failure of the cluster stack
     is_minor: NotRequired[bool]  # under `reactions`: a usual setting
     message: NotRequired[str]  # the words of its line that an author quotes
@@ -349,7 +347,7 @@ class Incident(Steps):
     reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
     evidence: list[Entry]
-    key_lines: NotRequired[list[Entry]]  # where the cause is open; quoted in order of time, and not interpreted
+    key_lines: NotRequired[list[Entry]]  # the lines that the comparisons quote, in order of time
     changes_since: NotRequired[ChangesSince]  # where the cause is open, or is only the last link
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
     worse: list[Entry]
