@@ -5,7 +5,7 @@ import pytest
 from pcmklog import analyze, pipeline
 from pcmklog.incidents.claims.observed import ConfigurationChanged
 from pcmklog.incidents.comparisons.changes.candidates import list_candidates
-from pcmklog.incidents.comparisons.changes.sentences import describe_act
+from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.diagnosis.citations import cite_change, quote_act
 from pcmklog.incidents.failures.successes import list_joins
 from pcmklog.state.config.changes import read_changes
@@ -25,8 +25,7 @@ def examine(tmp_path, *lines):
 def test_a_task_is_quoted_with_its_module_and_arguments(tmp_path):
     store = examine(tmp_path, line(10, TASK), *start(100, "error"))
     (candidate,) = list_candidates(store, (), float("inf"))
-    sentence = describe_act(candidate.change, has_place=False).text
-    assert sentence == f"Ansible ran a task with the module file: {ARGUMENTS}."
+    assert describe_subject(candidate.record) == f'Ansible called the module "file": {ARGUMENTS}'
     (activity,) = read_administration(store)
     assert "chmod" in activity.subject
     assert quote_act(activity) == f'the Ansible task with the module file and the arguments "{ARGUMENTS}"'

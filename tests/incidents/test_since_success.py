@@ -5,16 +5,14 @@ import pytest
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, evidence
 from pcmklog.incidents.comparisons.changes.candidates import Candidate
-from pcmklog.incidents.comparisons.changes.needs import link_placement
-from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, rank_changes
-from pcmklog.incidents.comparisons.changes.search import find_since_success
-from pcmklog.incidents.comparisons.changes.sentences import describe_act
+from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, list_linked_changes, rank_all_changes
 from pcmklog.incidents.comparisons.changes.surroundings import link_companions
-from pcmklog.incidents.comparisons.changes.value import CommandRan, Failed, Link, PackageChanged, RankedChange
+from pcmklog.incidents.comparisons.changes.value import CommandRan, Failed, Link, RankedChange
+from pcmklog.incidents.comparisons.collect import find_leads
+from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.objects import NamedObject, list_objects, rate_match
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
-from pcmklog.state.placement.reasons import Reason
 from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, report_of, start
 from tests.support.documents import read_narrative
@@ -32,7 +30,7 @@ def noise(first):
 
 def find_since(tmp_path, *lines):
     report_of(tmp_path, *lines)
-    return pipeline.explain(pipeline.examine([tmp_path], jobs=1)).reports[0].since_success
+    return pipeline.explain(pipeline.examine([tmp_path], jobs=1)).reports[0].comparison
 
 
 def candidate(command, at, node="n1"):
@@ -41,8 +39,8 @@ def candidate(command, at, node="n1"):
 
 
 def rank(candidates, **scope):
-    changes, _ = rank_changes(candidates, Linker([ARCHIVE]), Scope(at=1000.0, bounds={"n1": 100.0}, **scope))
-    return [change.act.command for change in changes]
+    ranked = rank_all_changes(candidates, Linker([ARCHIVE]), Scope(at=1000.0, bounds={"n1": 100.0}, **scope))
+    return [one.change.act.command for one in ranked if not one.change.is_cleared]
 
 
 @pytest.mark.parametrize(
@@ -88,12 +86,9 @@ def test_only_a_success_that_clears_the_node_excludes_a_linked_change():
 
 def test_a_change_on_shared_storage_counts_from_any_node():
     changes = [candidate("mv /srv/archive/wal /tmp/x", 200, "n2"), candidate("useradd guest", 300, "n2")]
-    assert rank(changes, shared_directories=["/srv/archive"]) == ["mv /srv/archive/wal /tmp/x"]
-
-
-def test_a_change_that_concerns_another_incident_is_left_out():
-    other = Linker([Link("parameter", NamedObject("path", "/srv/mail"))])
-    assert rank([candidate("rm -r /srv/mail", 200)], other_failures=other) == []
+    scope = Scope(at=1000.0, bounds={"n1": 100.0}, shared_directories=["/srv/archive"])
+    linked = list_linked_changes(changes, Linker([ARCHIVE]), scope)
+    assert [one.change.act.command for one in linked] == ["mv /srv/archive/wal /tmp/x"]
 
 
 def test_the_linked_command_is_first_among_unrelated_and_reading_ones(tmp_path):
@@ -106,11 +101,10 @@ def test_the_linked_command_is_first_among_unrelated_and_reading_ones(tmp_path):
         sudo(800, "/usr/bin/ls -l /srv/shop/data"),
         *start(900, "error"),
     )
-    first = since.changes[0]
-    assert (since.failed.operation, since.success.node, since.is_success_on_peer) == ("start", "n2", False)
-    assert (first.act, first.user, first.link.kind) == (CommandRan("reindex /srv/shop/data"), "ops", "parameter")
-    assert [change.is_linked for change in since.changes] == [True, False, False]
-    assert since.left_out == 10
+    first = since.changes[0].change
+    assert (since.failed.operation, since.success.node) == ("start", "n2")
+    assert (first.act, first.link.kind) == (CommandRan("reindex /srv/shop/data"), "parameter")
+    assert not any(lead.change.is_linked for lead in since.changes[1:])
 
 
 SITE_NOISE = (
@@ -159,7 +153,8 @@ def rank_among_noise(tmp_path, commands, error):
     report_of(tmp_path, *start(100, "ok"), *lines, *start(900, "error", f"widgetd[700]: fatal error: {error}"))
     examined = pipeline.examine([tmp_path], jobs=1)
     report = pipeline.explain(examined).reports[0]
-    return find_since_success(examined.store, report, examined.findings, [report.incident]).changes
+    leads = find_leads(examined.store, report.incident, examined.findings, [report.incident])
+    return [lead.change for lead in leads.rank_changes(add_diagnosis(examined.store, leads.focus, report))[0]]
 
 
 @pytest.mark.parametrize(("command", "error"), DELAYED_FAULTS)
@@ -193,7 +188,8 @@ def test_the_account_to_which_an_agent_switches_is_an_object(tmp_path):
         sudo(300, "/usr/bin/chsh -s /bin/false guest"),
         *start(900, "error", "su[701]: (to knobadm) root on none"),
     )
-    assert (since.changes[0].shared, since.changes[0].link.kind) == (NamedObject("user", "knobadm"), "account")
+    first = since.changes[0].change
+    assert (first.shared, first.link.kind) == (NamedObject("user", "knobadm"), "account")
 
 
 def test_a_unit_that_systemd_stopped_with_the_failed_one_is_an_object(tmp_path):
@@ -215,15 +211,6 @@ def test_a_change_after_the_failure_is_last():
     ]
 
 
-def test_a_placement_reason_is_linked_to_the_command_that_mentions_it():
-    reason = Reason("ticket", "web", None, ("web-needs-site",), "", subject="site-a")
-    commands = [candidate(f"crm_ticket -r -t {name}", 200, "n2") for name in ("site-a", "site-b")]
-    words = [one._replace(objects=(NamedObject("cluster word", one.change.act.command[-6:]),)) for one in commands]
-    scope = Scope(at=1000.0, bounds={"n1": 100.0}, lists_unlinked=False)
-    changes, _ = rank_changes(words, Linker(link_placement([reason])), scope)
-    assert [(change.shared.name, change.strength) for change in changes] == [("site-a", "strong")]
-
-
 def test_a_repeated_error_leads_back_from_a_full_disk(tmp_path):
     since = find_since(
         tmp_path,
@@ -232,8 +219,9 @@ def test_a_repeated_error_leads_back_from_a_full_disk(tmp_path):
         *noise(300),
         *start(900, "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
     )
-    assert (since.earlier_error.program, since.earlier_error.times) == ("widgetd", 9)
-    assert (since.changes[0].shared.name, since.changes[0].link.kind) == ("/mnt/vault/outbox", "earlier error")
+    assert [(error.program, error.times) for error in since.errors] == [("widgetd", 9)]
+    first = since.changes[0].change
+    assert (first.shared.name, first.link.kind) == ("/mnt/vault/outbox", "earlier error")
 
 
 def test_the_report_cites_each_change_and_hides_secrets(tmp_path):
@@ -241,13 +229,6 @@ def test_the_report_cites_each_change_and_hides_secrets(tmp_path):
     section = analyze([tmp_path])["postmortem"]["incidents"][0]["changes_since"]
     assert [entry["lines"][0]["node"] for entry in section["changes"]] == ["n2"]
     assert "hunter2xyz" not in str(section)
-
-
-def test_a_sentence_keeps_its_names_apart_from_its_template():
-    act = PackageChanged("upgraded", "widgetd", "1.0", "2.0")
-    sentence = describe_act(RankedChange(at=None, node="n1", user="ops", act=act, proof=Line(1, 1)))
-    assert "`<package>`" in sentence.template
-    assert sentence.text == "At an unknown time on n1, user ops upgraded widgetd from 1.0 to 2.0."
 
 
 def test_a_routine_hint_is_not_part_of_the_cause(tmp_path):
@@ -269,7 +250,7 @@ def test_the_evidence_begins_with_the_linked_change_of_the_report_and_has_all_ot
         sudo(860, "/usr/sbin/useradd peer", "n1"),
         *start(900, "error"),
     )
-    assert [change.act.command for change in since.changes] == ["reindex /srv/shop/data", "systemctl restart ssh"]
+    assert since.changes[0].change.act.command == "reindex /srv/shop/data"
     texts = [row["text"].removeprefix("ops ran: ") for row in evidence([tmp_path], summary=False)["changed"]]
     assert texts == ["reindex /srv/shop/data", "systemctl restart ssh", "useradd peer", "useradd early"]
 

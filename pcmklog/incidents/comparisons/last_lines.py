@@ -86,7 +86,7 @@ def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
     details = {line for line in logged if is_of_cluster(line) and line.level in ("info", "debug", "trace")}
     own = (line for line in logged if line.node and line not in details and not line.message.startswith(BOOT_MARKS))
     lines = _drop_repeats(own)
-    errors = [line for line in lines[:-MAX_FINAL_LINES] if reports_trouble(line)]
+    errors = [line for line in lines[:-MAX_FINAL_LINES] if reports_trouble(line) and not only_repeats_result(line)]
     return [ComparedLine(line) for line in (*errors, *lines[-MAX_FINAL_LINES:])][-MAX_LAST_LINES:]
 
 

@@ -89,13 +89,15 @@ def _describe_search(case: IncidentContext) -> Iterator[Prose]:
 
 
 def list_possible_causes(case: IncidentContext) -> list[Prose]:
-    """Return the candidates that the logs support."""
+    """Return the candidates that the logs support, without the changes that the comparisons show."""
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
     suspects = [claim for claim in report.select_graded("suspect") if claim.family != concluded.NOT_RULED_OUT]
     if case.cause is not None and not is_partly_open:
         # A late unit can explain why the thing that the cause mentions was missing.
         suspects = [claim for claim in suspects if isinstance(claim, concluded.UnitOutOfOrder)]
+    compared = {lead.proof for lead in report.comparison.changes} if report.comparison else set()
+    suspects = [claim for claim in suspects if compared.isdisjoint(claim.evidence[:1])]
     sentences = []
     for claim in list_suspects([claim for claim in suspects if not _is_only_near(claim)]):
         sentence = word_suspect(claim, report.find_line(claim))

@@ -6,17 +6,17 @@ from types import SimpleNamespace
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.model import Evidence, Line
 from pcmklog.report import render
-from pcmklog.report.narrative.keys.key_lines import write_key_lines
+from pcmklog.report.narrative.keys.comparisons import add_comparison_entries
 from pcmklog.report.paths import list_short_paths, match_paths, split_path
 from tests.support.documents import fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
 EDITED = SAMPLES / "settings/ip_version.tar.xz"
-NOISY = next(SAMPLES.glob("lab/nodes/sudden_reset/cache-report.*"))
 SOSREPORT = next(SAMPLES.glob("lab/nodes/silent_hardware_reset/sosreport-tky-ns2-*"))
 
 
@@ -25,22 +25,9 @@ def list_key_lines(report):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("bundle", [EDITED, NOISY, SOSREPORT], ids=lambda path: path.parent.name)
-def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
-    times = [entry["at"] or "" for entry in list_key_lines(sample_report(bundle))]
-    assert 2 <= len(times) <= 8
-    assert times == sorted(times)
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize("view", ["text", "md"])
 def test_the_change_before_the_failure_is_shown(view):
-    assert "ops ran sed -i" in fold(render(sample_report(EDITED), view)).partition("Cause:")[2].partition("Impact:")[0]
-
-
-@pytest.mark.slow
-def test_errors_of_other_programs_are_not():
-    assert not re.search("nrpe|log-shipper|metrics-agent|trainee", str(list_key_lines(sample_report(NOISY))))
+    assert "ops ran sed -i" in fold(render(sample_report(EDITED), view)).partition("Comparisons")[2]
 
 
 @pytest.mark.slow
@@ -50,7 +37,7 @@ def test_a_known_cause_needs_no_lines():
 
 @pytest.mark.slow
 def test_lines_of_applications_can_be_left_out():
-    assert "sed -i" in str(list_key_lines(sample_report(EDITED)))
+    assert "sed -i" in str(sample_report(EDITED)["postmortem"]["incidents"][0]["changes_since"])
     assert "sed -i" not in str(analyze([EDITED], application_lines=False, stories=False)["postmortem"]["incidents"])
 
 
@@ -75,5 +62,8 @@ def test_a_short_path_means_one_file_even_where_each_sosreport_has_a_copy():
 
 def test_a_file_that_was_only_written_is_not_quoted():
     written = Lead(FileWritten("/etc/shop/secret"), 5.0, 100.0, "n1", Line(1, 1))
-    report = SimpleNamespace(key_lines=[written], read_line=lambda _: Evidence("n1", "n1/etc/shop/secret", 1, "tulip"))
-    assert "tulip" not in str([*write_key_lines(report)])
+    report = SimpleNamespace(read_line=lambda _: Evidence("n1", "n1/etc/shop/secret", 1, "tulip"))
+    incident = {}
+    add_comparison_entries(incident, report, Comparison(at=200.0, changes=(written,)))
+    assert "/etc/shop/secret" in str(incident)
+    assert "tulip" not in str(incident)
