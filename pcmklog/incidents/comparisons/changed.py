@@ -33,7 +33,7 @@ TYPING_S = 15.0  # from a command to its change of the CIB, which then stands fo
 
 
 def list_changed(store: Store, focus: Focus, relations: Relations, lines: Candidates, criteria: Criteria) -> list[Lead]:
-    """Return the list, the best first.  It begins with the changes that share an object with the failure itself."""
+    """Return the list, the best first.  It begins with the changes that are linked to the failure itself."""
     linked = list_linked_changes(criteria.candidates, make_linker(store, criteria.links), criteria.scope)
     candidates = _gather_candidates(store, focus, relations, criteria)
     wide_linker = make_linker(store, [*criteria.links, *relations.list_links(_choose_relation_kinds(focus))])

@@ -143,8 +143,8 @@ def conclude_change(rated: Rated) -> RankedChange:
 
 
 def list_linked_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
-    """Return the most relevant changes within the scope that share an object with the failure."""
-    return [one for one in _rank(candidates, linker, scope)[:MAX_CHECKED] if one.change.is_linked][:MAX_LINKED]
+    """Return the most relevant changes within the scope that share an object or a subsystem with the failure."""
+    return _rank(candidates, linker, scope)[:MAX_LINKED]
 
 
 def rank_all_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
