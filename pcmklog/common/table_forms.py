@@ -146,7 +146,7 @@ FORMS: dict[str, Form] = {
     "incidents/failures/limits.toml": Keys(limit=Keys("pattern fix item stops_commands")),
     "incidents/failures/reasons.toml": Keys(
         reason=Keys(
-            "name pattern wordings unless brought_about_by is_shared is_aftermath "
+            "name pattern wordings unless brought_about_by is_aftermath "
             "fix fix_port fix_path fix_name fix_host fix_line"
         )
     ),
@@ -191,7 +191,7 @@ FORMS: dict[str, Form] = {
     ),
     "parsers/software/general.toml": Keys(reason=Keys(_REASON)),
     "parsers/software/log_names.toml": Keys("script", tools=Keys("agents fence_agents stonith_plugins")),
-    "parsers/software/services/*": _make_service_form(Keys(f"{_REASON} anywhere fix_path is_shared is_aftermath")),
+    "parsers/software/services/*": _make_service_form(Keys(f"{_REASON} anywhere fix_path is_aftermath")),
     "parsers/status/answers.toml": Keys(
         answer=Keys("tool from texts command", fact=Keys("subject name state action reason")),
         harmless=Keys("from texts"),

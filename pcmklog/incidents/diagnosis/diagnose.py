@@ -61,7 +61,6 @@ from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.absences import list_loss_times
-from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.store import Store
 
 MACHINE_EVENTS = ("power", "cloud")
@@ -237,8 +236,6 @@ def _ask_leads(
         return select_links([*map(link_suspect, list_lead_suspects(known))])
 
     links = try_step(case, judge_leads) or []
-    if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little
-        links = [link for link in links if link.has_role("cause", "candidate")]
     return [link for link in links if link.has_role("cause")][:1] or links
 
 

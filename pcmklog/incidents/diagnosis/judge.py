@@ -370,7 +370,7 @@ class Condition(NamedTuple):
     """Something that held on some `nodes`, or on all, and that no logged act made so: a difference, a trap, a line.
 
     Its reader knows its `strength` for the harm, and whether an error or a finding names it.  It has held `since` a
-    time, if that is known; `rivals` are others of its kind that fit as well.
+    time, if that is known.
     """
 
     strength: Strength
@@ -378,7 +378,6 @@ class Condition(NamedTuple):
     since: float | None = None
     until: float = inf
     is_named: bool = False
-    rivals: int = 0
 
 
 def judge_condition(condition: Condition, harm: Harm) -> Ruling:
@@ -388,14 +387,14 @@ def judge_condition(condition: Condition, harm: Harm) -> Ruling:
     is_late = (since or -inf) > harm.at + SLACK_S or condition.until <= harm.at
     is_cleared = since is not None and any(since < one.at < harm.at for one in under)
     is_outlived = not fits and since is None and harm.ended < condition.until
-    if is_late or is_cleared or is_outlived or condition.strength is Strength.CANNOT:
+    if is_late or is_cleared or is_outlived:
         return Ruling(None)
     peer = next((one for one in harm.successes if one not in under), None)
     is_near = since is not None and since >= (harm.alive or harm.at - SAME_ACT_S)
     is_first_use = since is not None and harm.kind == "start" and any(one.at < since for one in under)
     ties = Ties(fits=fits, named=condition.is_named, followed=is_near or is_first_use, peer=peer is not None)
-    if not (fits and sum(ties) > 1) or condition.rivals:
-        return Ruling("candidate" if condition.strength > Strength.TOUCHES else "clue")
+    if not (fits and sum(ties) > 1):
+        return Ruling("candidate")
     grounds = [Ground("condition named" if ties.named else "condition fits")]
     grounds += [Ground("followed" if is_near else "first use", harm.name, at=harm.at)] if ties.followed else ()
     grounds += [Ground("worked without", harm.name, peer.node)] if peer else ()

@@ -30,7 +30,7 @@ ACTING = re.compile(r"Exec\w+|Where|Listen\w+|Environment")
 """The settings of a unit file that say what the unit does.  Others say what it needs."""
 SETTING = re.compile(r"(?P<key>\w+) ?= ?(?P<value>\S.*)")
 
-Origin = Literal["log", "file", "description", "mount"]
+Origin = Literal["log", "file", "description"]
 
 
 class UnitText(NamedTuple):
@@ -49,7 +49,6 @@ class SurveyedUnit(NamedTuple):
     key: str
     step: UnitChange
     texts: tuple[UnitText, ...]
-    programs: frozenset[str]
 
     @property
     def has_file(self) -> bool:
@@ -76,12 +75,11 @@ def _get_surveys(_store: Store) -> dict[tuple[str, float], list[SurveyedUnit]]:
 def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
     steps: dict[str, UnitChange] = {}
     messages: dict[str, list[LogLine]] = defaultdict(list)
-    mounts: dict[str, list[UnitJob]] = defaultdict(list)
+    removed_mounts: set[str] = set()
     for place in (node, *(row.name for row in store.table("node") if row.name != node)):
         windows = _list_windows(store, place, at, is_own=place == node)
         jobs = [job for window in windows for job in _list_jobs(store, place, *window)]
-        for mount, service in _pair_mounts(store, jobs):
-            mounts[service].append(mount)
+        removed_mounts.update(_list_removed_mounts(jobs))
         for job in jobs:
             if job.key not in steps or (job.step.unit and not steps[job.key].unit):
                 steps[job.key] = _add_name(store, job.step)
@@ -89,28 +87,20 @@ def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
         programs = {job.key: list_unit_programs(store, steps[job.key].node, steps[job.key].unit) for job in jobs}
         for key, own in attribute_lines(store, sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
             messages[key] += own
-    owned = {mount.key for own in mounts.values() for mount in own}
-    return [_describe(store, key, step, messages[key], mounts[key]) for key, step in steps.items() if key not in owned]
+    return [_describe(store, key, step, messages[key]) for key, step in steps.items() if key not in removed_mounts]
 
 
-def _pair_mounts(store: Store, jobs: Sequence[UnitJob]) -> Iterator[tuple[UnitJob, str]]:
-    """Yield each mount that a stopping service removed, with the key of that service; empty if it is not clear which.
+def _list_removed_mounts(jobs: Sequence[UnitJob]) -> Iterator[str]:
+    """Yield the key of each mount that a stopping service may have removed.
 
     Such a mount ends without a job of its own, so no dependency on the mount unit can delay its end.
     """
     stops = [job for job in jobs if job.step.action in ("stopping", "stopped")]
     services = [job for job in stops if not (job.mount_point or job.step.is_base_system)]
     for mount in stops:
-        during = [job for job in services if job.began < mount.done <= job.done <= mount.done + UNMOUNTED_S]
-        if mount.mount_point and mount.step.action == "stopped" and during:
-            naming = [job for job in during if _mentions(store, job.step, posixpath.basename(mount.mount_point))]
-            chosen = naming or during
-            yield mount, "" if chosen[1:] else chosen[0].key
-
-
-def _mentions(store: Store, step: UnitChange, word: str) -> bool:
-    texts = (step.unit, step.description, *(action.text for action in _list_actions(store, step.node, step.unit)))
-    return any(word in re.split(r"[\s/=]", text) for text in texts)
+        is_during_stop = any(job.began < mount.done <= job.done <= mount.done + UNMOUNTED_S for job in services)
+        if mount.mount_point and mount.step.action == "stopped" and is_during_stop:
+            yield mount.key
 
 
 def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[tuple[float, float]]:
@@ -142,17 +132,13 @@ def _add_name(store: Store, step: UnitChange) -> UnitChange:
     return step._replace(unit=step.unit or get_unit_order(store, step.node).find_name(step.description))
 
 
-def _describe(
-    store: Store, key: str, step: UnitChange, messages: Sequence[LogLine], mounts: Sequence[UnitJob]
-) -> SurveyedUnit:
+def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLine]) -> SurveyedUnit:
     texts = [UnitText("log", line.message, line.proof, line.ts, line.node) for line in messages]
     texts += _list_actions(store, step.node, step.unit)
     if mount_point := UnitJob(key, step, step.ts, step.ts).mount_point:
         texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point
-    texts += (UnitText("mount", mount.mount_point, mount.step.proof) for mount in mounts)
     texts.append(UnitText("description", step.description, step.proof))
-    programs = {*list_unit_programs(store, step.node, step.unit), *(line.program for line in messages)}
-    return SurveyedUnit(key, step, tuple(texts), frozenset(programs))
+    return SurveyedUnit(key, step, tuple(texts))
 
 
 def _list_actions(store: Store, node: str, unit: str) -> Iterator[UnitText]:
