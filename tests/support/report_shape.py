@@ -15,7 +15,6 @@ from pcmklog.report.narrative.keys.build import build_postmortem
 from pcmklog.report.narrative.parts.fallback import write_fallback
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.prose import unmarked
-from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.wording import flatten_text
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
@@ -102,7 +101,7 @@ def _word_cause(incident):
     return {
         "is_established": bool(causes),
         "cause": cause,
-        "cause_sentences": [cause] if causes else [[NOT_FOUND], cause],
+        "cause_sentences": [cause],
         "factors": [_join_entries([entry]) for entry in incident["worse"]],
         "evidence": [
             [{"kind": "quote", "text": "", "line": line}]

@@ -126,7 +126,7 @@ def make_finding(number, code, second, title):
 
 def make_narrative(title, fenced):
     prose = {"title": [title], "impact": ["shop was down"], "downtime": ["shop (40 seconds)"], "cause": ["It hung."]}
-    prose["cause_sentences"] = [["The cause was not found."], ["It hung."]]
+    prose["cause_sentences"] = [["It hung."]]
     return prose | {"fenced": fenced, "is_established": False, "violations": [], "brief": {"cause_heading": []}}
 
 
@@ -183,7 +183,7 @@ class Trial:
         ]
         count = len(self.report["incidents"])
         screen = (
-            "`ash` was\nlost.\n\nCause: The cause was not found. It hung.\n"
+            "`ash` was\nlost.\n\nWhat happened: It hung.\n"
             "Impact: `shop` was down for 40\n  seconds, until noon.\n\n"
             f"Incident i2 consists of finding f9.\n\nResult: {count} incidents.\n"
         )

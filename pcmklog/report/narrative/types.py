@@ -160,7 +160,7 @@ class Narrative(TypedDict):
     evidence: list[Prose]  # each is the quotation of a whole line, which also has its time `at`
     possible_causes: list[Prose]
     doubts: list[Prose]  # the other sentences of the part "Not established"
-    risks: list[Prose]  # whether the fault can return or spread
+    risks: list[Prose]  # whether the fault can return
     violations: list[Violation]
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
     timeline: list[EventLine]

@@ -11,12 +11,12 @@ from markdown_it import MarkdownIt
 
 UNITS_S = {"s": 1, "m": 60, "h": 3600, "d": 86400}  # by their first letter
 DURATION = re.compile(r"([\d.]+) (s|seconds?|min|minutes?|h|hours?|days?)\b")
-ANSWER = re.compile(r"(?m)^( *)(Impact|Cause): (.*(?:\n\1 .*)*)")
+ANSWER = re.compile(r"(?m)^( *)(Impact|Cause|What happened): (.*(?:\n\1 .*)*)")
 INCIDENT = re.compile(r"(?m)^Incident (i\d+): (.*(?:\n\S.*)*)((?:\n .*|\n(?=\n))*)")
 
 
 def read_summary(screen: str) -> dict[str, dict[str, str]]:
-    """Return the incidents that the terminal summary explains, by id: the `Title`, `Cause` and `Impact`."""
+    """Return the incidents that the terminal summary explains, by id: the `Title` and each short answer."""
     incidents = {name: {"Title": title, **_read_answers(body)} for name, title, body in INCIDENT.findall(screen)}
     if first := re.search(r"Incident\s(i\d+)\sconsists", screen):
         opening = INCIDENT.split(screen)[0]

@@ -94,8 +94,8 @@ def _check_row_counts(case: Comparison, page_rows: int, postmortem_rows: int) ->
 def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: dict[str, str]) -> Iterator[str]:
     if not shows_prose(shown["Title"], narrative["title"]):
         yield "the summary has another title"
-    cause = shown.get("Cause", "")
-    if not (_shows_cause(cause, narrative) or _shows_cause(_omit_explanations(cause, narrative), narrative)):
+    cause = shown.get("Cause" if narrative["is_established"] else "What happened", "")
+    if not all(shows_prose(cause, sentence) for sentence in narrative["cause_sentences"]):
         yield "the summary has another cause"
     impact = shown.get("Impact", "")
     if not shows_prose(impact, narrative["impact"]):
@@ -106,20 +106,6 @@ def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: d
             shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over
         ):
             yield f"the summary has an outage of {length}, and the JSON's impact does not"
-
-
-def _omit_explanations(text: str, narrative: Json) -> str:
-    """Return the part "Cause" without the JSON's other sentences, which may come between those of the root cause."""
-    root_cause = _spell(narrative["cause"])
-    text = text.replace("`", "")
-    for sentence in map(_spell, narrative["cause_sentences"]):
-        if sentence not in root_cause:
-            text = text.replace(f" {sentence}", "")
-    return text
-
-
-def _spell(prose: list[str | Json]) -> str:
-    return "".join(part if isinstance(part, str) else part.get("text", "") for part in prose).replace("`", "")
 
 
 def _shows_cause(text: str, narrative: Json) -> bool:
