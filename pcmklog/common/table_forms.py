@@ -156,14 +156,11 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/comparisons/consequences.toml": Keys(setting=Keys("path points")),
     "incidents/comparisons/leads.toml": Keys(
-        "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
+        "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes",
         topics=Names(Keys("signs words")),
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
-    "incidents/comparisons/changes/sentences.toml": Keys(
-        opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS
-    ),
     "incidents/comparisons/changes/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "

@@ -11,7 +11,7 @@ from pcmklog.incidents.comparisons.collect import Leads, find_leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.last_lines import list_lines_of_lost_node
-from pcmklog.incidents.comparisons.lead import LastLine, UnitsChanged
+from pcmklog.incidents.comparisons.lead import LastLine, Lead, UnitsChanged
 from pcmklog.incidents.comparisons.runs import compare_runs, list_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
@@ -45,14 +45,23 @@ def compare_failure(
     cited = {proof for claim in report.select_graded("cause") for proof in claim.evidence}
     ranked = [lead for lead in ranked if lead.proof not in cited]
     if not is_open:
-        acts = (lead for lead in ranked if not isinstance(lead.subject, UnitsChanged))  # a proven cause explains those
-        linked = [lead for lead in acts if lead.change and lead.change.strength == "strong"]
-        changes = select_changes(linked, comparison, triggers)
+        changes = select_changes(_select_linked(ranked), comparison, triggers)
         return replace(comparison, changes=changes) if changes or comparison.errors else None
     comparison = _add_last_lines(store, comparison, report, leads)
     comparison = replace(comparison, changes=select_changes(ranked, comparison, triggers))
     differences, new_lines = select_differences(leads, comparison), select_new_lines(leads, comparison, cited)
     return replace(comparison, differences=differences, new_lines=new_lines)
+
+
+def _select_linked(ranked: Sequence[Lead]) -> list[Lead]:
+    """Return the changes that are worth showing next to a proven cause, which already explains why units stopped."""
+    linked = []
+    for place, lead in enumerate(lead for lead in ranked if not isinstance(lead.subject, UnitsChanged)):
+        change = lead.change
+        is_best_link = place == 0 and change is not None and change.is_linked and not change.is_only_file_time
+        if is_best_link or (change is not None and change.strength == "strong"):
+            linked.append(lead)
+    return linked
 
 
 def _has_open_cause(report: IncidentReport) -> bool:

@@ -12,6 +12,7 @@ from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S, JUST_BEFORE_S
 from pcmklog.incidents.failures.successes import FENCING
 from pcmklog.state.config.changes import Change
+from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.logs.lines import LogLine
 
 MAX_CHANGES, MAX_DIFFERENCES, MAX_NEW_LINES = 3, 2, 3
@@ -55,7 +56,10 @@ def _may_matter(lead: Lead, comparison: Comparison) -> bool:
         return _may_cib_change_matter(subject, comparison, has_strong_link=change.strength == "strong")
     if isinstance(subject, UnitsChanged) and subject.action == "failed" and lead.relations:
         return lead.relations[0].kind != "failed"  # that is the failure itself
-    return change.link.kind != "none" or not lead.is_routine
+    if change.link.kind != "none":
+        return True
+    is_over = isinstance(subject, JobRun) and subject.ended is not None and subject.ended < comparison.at - AFTER_S
+    return not (is_over or lead.is_routine)
 
 
 def _may_cib_change_matter(update: Change, comparison: Comparison, *, has_strong_link: bool) -> bool:
@@ -111,7 +115,8 @@ def _is_effect(line: LogLine, comparison: Comparison) -> bool:
     failed = comparison.failed
     if failed and failed.kind == "operation":
         return failed.operation != FENCING
-    if failed and failed.kind == "startup" and comparison.last_lines:  # the other daemons lose their connections
+    has_last_words = any(one.line.ts > comparison.at - AFTER_S for one in comparison.last_lines)
+    if failed and failed.kind == "startup" and has_last_words:  # the other daemons only lose their connections
         return line.ts > comparison.at - SAME_SECOND_S
     return line.ts > comparison.at + SAME_SECOND_S
 

@@ -30,6 +30,7 @@ HEADINGS = {
 """The parts that a draft can fill, in the order of reading, by the classes with which scripts and styles find them."""
 CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
     headings.WHAT_HAPPENED: "of-cause",
+    headings.COMPARISONS: "of-comparisons",
     headings.OTHER_INCIDENTS: "of-others",
     headings.RULED_OUT: "ruled-out",
     headings.PLANNED_WORK: "of-work",

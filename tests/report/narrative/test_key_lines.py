@@ -43,7 +43,9 @@ def test_lines_of_applications_can_be_left_out():
 
 @pytest.mark.slow
 def test_show_takes_the_citation_of_a_sosreport_as_the_screen_has_it(run):
-    place = re.search(r'link: 0 is down" \((\S+:\d+)\)', read_summary(sample_report(SOSREPORT)))[1]
+    place = re.search(
+        r"(\S+:\d+) [\d:]+ corosync: [^:]*: host: 1 link: 0 is down", read_summary(sample_report(SOSREPORT))
+    )[1]
     assert "link: 0 is down" in run("show", SOSREPORT, place).stdout
 
 

@@ -175,7 +175,7 @@ class StoryWriter {
     if (!fields.cause.trim()) this.#fill("of-cause", [make("p", "", WORDS.notEstablished)]);
     if (!fields.doubts.trim()) this.#fill("of-doubts", []);
     if (!fields.risks.trim()) this.#thinOut("of-risks", ".of-diagnosis");
-    return hide([...this.#find(".waterfall .order"), ...findAll(ARGUMENTS, this.#story)]);
+    return hide([...this.#find(".waterfall .order, .row.of-comparisons"), ...findAll(ARGUMENTS, this.#story)]);
   }
 
   /** Remove what says elsewhere what a replaced part has said. @param {ParentNode} root */
@@ -195,7 +195,7 @@ class StoryWriter {
     const keepsOurs = !this.#verdict.isOverruled && !listLines(evidence).some(isRemoval);
     const earlier = listLines(this.#reported.evidence).map((citation) => drawEvidence(this.#table, citation).place);
     const isOurs = (/** @type {HTMLElement} */ line) => !earlier.includes(findAll("[data-place]", line)[0]?.dataset.place ?? "");
-    this.#fill("of-evidence", drawListing(keepsOurs ? this.#find(".listed-line").filter(isOurs).map(copy) : [], evidence, this.#table));
+    this.#fill("of-evidence", drawListing(keepsOurs ? this.#find(".of-evidence .listed-line").filter(isOurs).map(copy) : [], evidence, this.#table));
   }
 
   /** @param {ParentNode} root */

@@ -10,7 +10,7 @@ import { formatReportTime, formatTime } from "./time.js";
 
 const SAME_MOMENT_MS = 1000;
 /** The classes of a sentence are those of part_rows.py. */
-const PASSAGES = ".sentence, .listed-line:not(.noted-citation), .of-doubts li, .of-work li";
+const PASSAGES = ".sentence, .listed-line:not(.noted-citation), .of-comparisons li, .of-doubts li, .of-work li";
 
 /** @param {string} text */
 const joinWords = (text) => ` ${(text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).join(" ")} `;

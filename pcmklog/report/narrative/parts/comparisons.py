@@ -40,7 +40,7 @@ def write_comparisons(account: Account) -> list[Block]:
     blocks = [
         *_make_listing(last_lines),
         *_write_values(account, comparisons),
-        *make_paragraphs(join_texts(*account.list_unless_overruled(comparisons["differences"]))),
+        *list_texts(account.list_unless_overruled(comparisons["differences"])),
         *_introduce(CHANGES, list_texts(account.list_unless_overruled(comparisons["changes"]))),
         *_introduce(NEW_LINES, _make_listing([*_list_new_lines(account, comparisons["new_lines"])])),
         *make_paragraphs(account.writer.resolve(comparisons["remark"]), tone="quiet"),
