@@ -2,11 +2,11 @@
 
 ## What it finds
 A service that the cluster moved to the node that a `cli-prefer-*` constraint names, or off the node that a `cli-ban-*`
-constraint names, although nobody had just asked for that. The constraint has no lifetime. It already existed when the
+constraint names, although no move had just been requested. The constraint has no lifetime. It already existed when the
 service started on the node that it left, or five minutes before the move.
 
 ## Why it matters
-The constraint stays in the configuration until somebody removes it, and it outweighs any finite stickiness. It
+The constraint stays in the configuration until it is removed, and it outweighs any finite stickiness. It
 interrupts the service again whenever the preferred node returns.
 
 ## What to do
