@@ -30,7 +30,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
-from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_root_cause, is_symptom, reports_reason
+from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import describe_risk, find_lesson
@@ -50,7 +50,6 @@ if TYPE_CHECKING:
     from pcmklog.incidents.comparisons.comparison import Comparison
     from pcmklog.incidents.decisions import ToldDecision
 
-MAX_PREVENTION = 3
 MAX_RISKS = 3
 EARLIER_S = 1.0  # by which two times differ, if their order is to count
 EITHER_SIDE = (
@@ -84,7 +83,6 @@ class IncidentReport:
     related: tuple[Found, ...]
     ruled_out: tuple[AnyClaim, ...]
     returns: tuple[NodeReturned, ...]
-    prevention: tuple[str, ...]
     read_line: ReadLine = field(compare=False, repr=False)
     no_link: tuple[AnyClaim, ...] = ()  # changes that are not refuted, but have no known link to the failure
     state: tuple[EndState, ...] = ()
@@ -102,6 +100,7 @@ class IncidentReport:
     is_abridged: bool = False  # it is one of many in a storm, so the logs are not searched for its leads
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)
+    prevention: tuple[str, ...] = ()
     tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
 
     @property
@@ -282,7 +281,6 @@ def arrange_claims(  # noqa: PLR0913 - the last three qualify the impact
             for one in absences
             if one.rejoined is not None or one.booted is not None
         ),
-        prevention=parts.list_prevention(),
         read_line=read_line,
     )
 
@@ -384,25 +382,6 @@ class _Parts:
         placed |= {claim.finding.id for claim in (*told.causes, *told.worse) if claim.finding}
         rest = (one for one in self.findings if one.id not in placed and one.severity != "info")
         return map(told.cite_finding, (*told.earlier, *rest))
-
-    def list_prevention(self) -> tuple[str, ...]:
-        """Return the lessons of the established cause, or else of the first failure, and of what made it worse."""
-        told = self.told
-        by_chain = [remedy.prevention for remedy in told.diagnosis.remedies if remedy.prevention]
-        findings = [] if by_chain else [told.prolonging, self.root, told.failed_stop]
-        findings += (one.finding for one in told.worse if not (by_chain and one.finding is told.restart))
-        if by_chain or any(map(is_root_cause, told.causes)):
-            findings = [one for one in findings if one and not self._is_consequence(one)]
-        if find_lesson(self.headline, "repair") and not (by_chain and self.headline is self.root):
-            findings.append(self.headline)
-        lessons = (*by_chain, *(find_lesson(one, "prevent") for one in findings if one))
-        return tuple(filter(None, dict.fromkeys(lessons)))[:MAX_PREVENTION]
-
-    def _is_consequence(self, finding: Finding) -> bool:
-        """Return whether a finding only shows the effect of the established cause, and is no weakness of its own."""
-        if finding is self.root:
-            return is_symptom(finding) and not self.told.diagnosis.is_trigger
-        return bool(finding.operation and finding.caused_by)
 
 
 def _hides_downtime(finding: Finding) -> bool:

@@ -74,11 +74,11 @@ def test_a_stored_step_lists_its_changes():
     assert any("chkconfig pacemaker on" in str(step[6]) for step in steps)
 
 
-def test_every_view_has_the_prevention_and_only_the_json_report_counts_the_faults():
+def test_every_view_has_the_steps_and_only_the_json_report_counts_the_faults():
     report = sample_report(MASKED)
     screen, markdown, page = (render(report, view) for view in ("text", "md", "html"))
-    prevention = report["postmortem"]["incidents"][0]["prevention"][0][:25]
-    assert [prevention in view for view in (screen, markdown, page)] == [True, True, True]
+    step = report["postmortem"]["incidents"][0]["actions"][0][:12]
+    assert [step in view for view in (screen, markdown, page)] == [True, True, True]
     assert report["postmortem"]["result"].startswith("Faults found")
     assert ["Faults found" in view for view in (screen, page)] == [False, False]  # both open with the title
 

@@ -108,7 +108,6 @@ def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
     assert not re.search("(has|had) recovered|was over", text)
     assert "lima is running Corosync but no working Pacemaker" in text
     assert "systemctl restart pacemaker" in text  # a start would do nothing
-    assert "Check that all nodes are online" in text
 
 
 def test_the_cluster_user_gets_the_id_of_its_files(read):
@@ -143,11 +142,10 @@ def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
     assert re.search(r"(?i)When the work is done, .*start the cluster on prd7a", read("pair622", 13))
 
 
-def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
+def test_the_move_before_a_failed_restart_has_its_length(read):
     text = read("pair9113", 1)
     move = r"cache was down for 8 seconds, from 16:07:24 [^.]*\. The service moved [^.]*prd7a"
     assert re.search(move, cut(text, "Other incidents"))
-    assert "Keep the configuration of Corosync the same" in text
 
 
 def test_a_frozen_daemon_explains_the_fencing_after_its_clients_exit(read):

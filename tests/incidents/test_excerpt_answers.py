@@ -44,10 +44,10 @@ def test_a_monitor_that_finds_another_role_says_so(tell):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("status", ["complete", "Timed Out"])
-def test_only_a_stop_that_timed_out_needs_a_longer_timeout(tell, status):
+def test_a_failed_stop_without_a_cause_gets_no_general_lesson(tell, status):
     reason = 'Unexpected state for instance "db" (returned 9)'
     (incident,) = tell(FAILED.format("stop_0", "error", 1, status, reason))["postmortem"]["incidents"]
-    assert ("increase its timeout" in incident["prevention"][0]) == (status == "Timed Out")
+    assert incident["prevention"] == []
     assert incident["evidence"][-1]["text"] == "OCF status 9 means: failed as promoted (master)."
 
 

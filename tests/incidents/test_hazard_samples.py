@@ -71,7 +71,7 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
         ("quorum-ignored", "keeps rh7-a from reaching the other nodes.*systemctl start", "Power on"),
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
         ("orphan-in-maintenance", "again yet, because it would stop .* deleted", "maintenance-mode=false"),
-        ("remote-in-maintenance", "start pacemaker_remote.*Do not end maintenance mode", "maintenance-mode=false"),
+        ("remote-in-maintenance", "start pacemaker_remote.*Do not let the cluster manage", "maintenance-mode=false"),
         (
             "plug-of-two-nodes",
             "does not control another machine.*stonith enable.*--refresh.*systemctl start",

@@ -26,7 +26,6 @@ def test_a_change_that_fails_the_start_keeps_its_repair_beside_a_misstep():
     assert "redis.conf" in incident["actions"][0]
     assert sum("resource cleanup" in step for step in incident["actions"]) == 1
     assert all(cause in incident["title"]["text"] for cause in ("maintenance", "redis.conf"))
-    assert len(incident["prevention"]) == 2
 
 
 def test_the_screen_has_what_keeps_a_node_out_that_came_back_too_early():

@@ -227,7 +227,7 @@ def test_the_example_of_the_manual_is_verified_and_replaces_our_guesses(tmp_path
     )
     (incident,) = report["postmortem"]["incidents"]
     assert not report["case_notes"]["warnings"]
-    assert all(incident["automatic"][key] != incident[key] == [] for key in ("suspects", "prevention"))
+    assert incident["automatic"]["suspects"] != incident["suspects"] == []
 
 
 @pytest.mark.parametrize("form", ["Remark: the key\n{}", "Fix: Install:\n```\n{}\n```", "Cause: x\n\n{}"])
@@ -242,10 +242,9 @@ def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
     later = [(at + 3400, line.replace("shopweb", "db")) for at, line in log]
     done = pipeline.explain(analyze.examine([bundle(tmp_path, {"alpha1/messages": text([*log, *later])})]))
     first, second = analyze.build_report(done, page=False)["postmortem"]["incidents"]
-    assert first["prevention"]
-    assert not second["prevention"]
+    assert second["actions"]
     report = conclude(done, f"## {first['id']}\nCause: A cable.\nPrevent: Add a link.", page=False)
-    assert report["postmortem"]["incidents"][1]["prevention"] == first["prevention"]
+    assert report["postmortem"]["incidents"][1]["actions"] == second["actions"]
 
 
 @pytest.mark.slow

@@ -153,7 +153,6 @@ def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
     text = render(choose(trio, incident=find_id(whole, "was masked")), "postmortem")
     assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
     assert re.search(r"\| 02:28:28 \|.*systemctl unmask redis-server", text)
-    assert "already reverted at 02:28:28" in text
     assert not re.search(r"```sh|Still needed", text)
     assert "portal" not in text.partition("## Timeline")[0]  # only the timeline has the outage that overlaps
     assert re.search(r"\| 02:27:27 \|.*mask", text)
@@ -191,9 +190,8 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
 @pytest.mark.parametrize("cause", ["was in maintenance mode", "password"])
 def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
     every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
-    step, *others = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
-    assert all(one.startswith("Check the event log") for one in others)  # the trigger is still unexplained
-    assert step.endswith("needs no further action.")
+    steps = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
+    assert all(one.startswith("Check the event log") for one in steps)  # the trigger is still unexplained
 
 
 def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):

@@ -47,7 +47,7 @@ def texts(entries):
     return [entry["text"] for entry in entries]
 
 
-def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
+def test_the_demo_has_impact_trigger_cause_and_fix():
     postmortem = sample_report(DEMO)["postmortem"]
     (incident,) = postmortem["incidents"]
     assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem was missing on web2."
@@ -61,7 +61,7 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     assert way_back.startswith("The quickest way to recover is to let shop return to web1")
     assert repair.startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
     assert repair.index("Restore") < repair.index("`crm resource cleanup shop-web`")
-    assert incident["prevention"][0].startswith("Make sure that every node has the files")
+    assert incident["prevention"] == []
     assert "Not known" not in str(postmortem)
 
 
@@ -108,7 +108,6 @@ def test_failed_fencing_makes_it_worse_and_has_its_own_action():
     incident = build_postmortem(report)["incidents"][0]
     assert texts(incident["worse"]) == [failed["title"]]
     assert re.fullmatch(r"As long as fencing fails, .* Check the device\.", incident["actions"][1])
-    assert any("second fencing method" in step for step in incident["prevention"])
     assert "2. As long as fencing fails" in text.render(finish(report))
 
 
@@ -276,5 +275,5 @@ def test_the_fix_stands_between_the_actions_and_the_prevention(fmt):
     assert "Replace the cable" not in first_screen(report, fmt)
     report["postmortem"]["incidents"][0]["fix"] = ["Replace the cable."]
     order = "What to do.*As long as fencing fails.*Replace the cable"
-    prevention = fold(report["postmortem"]["incidents"][0]["prevention"][0])
-    assert re.search(f"{order}.*{re.escape(prevention)}", fold(first_screen(report, fmt)))
+    report["postmortem"]["incidents"][0]["prevention"] = ["Add a second link."]
+    assert re.search(f"{order}.*Add a second link", fold(first_screen(report, fmt)))

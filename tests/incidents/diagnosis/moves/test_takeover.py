@@ -114,7 +114,7 @@ def test_a_node_that_was_away_already_is_the_cause(tmp_path, again, why, step):
     ("back", "step"),
     [
         ([], "Start the cluster on n1"),
-        ([*start_node(2400, "n1"), *form_ring(2401, "n2", "1 2", " joined: 1")], "remaining nodes will keep quorum"),
+        ([*start_node(2400, "n1"), *form_ring(2401, "n2", "1 2", " joined: 1")], ""),
     ],
 )
 def test_the_vote_that_was_missing_already_is_the_cause_of_a_lost_quorum(tmp_path, back, step):

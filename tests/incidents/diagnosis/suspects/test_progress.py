@@ -49,8 +49,8 @@ def test_a_service_that_goes_on_serving_does_not_get_on_with_its_stop():
     ("operation", "step"),
     [
         ('<op id="shop-start" name="start" interval="0" timeout="60s"/>', """'<op id="shop-start" timeout="180s"/>'"""),
-        ("", "longer timeout to shop. The suggested 180 seconds"),
-        ('<op id="shop-start" name="start" interval="0" timeout="600s"/>', "start timeout of shop is now 600 seconds"),
+        ("", 'name="start" interval="0s" timeout="180s"'),
+        ('<op id="shop-start" name="start" interval="0" timeout="600s"/>', "--cleanup"),
     ],
     ids=["configured", "default", "raised since"],
 )
@@ -61,6 +61,7 @@ def test_the_report_raises_the_timeout_and_never_lowers_it(tmp_path, operation, 
     progress = "widgetd on n2 was still making progress at 10:34:15: replayed segment 55 of 90"
     assert told.said("cause") == [f"the start timeout of shop, 60 s, is too short; {progress}"]
     assert step in told.steps
+    assert ("180" in told.steps) == ("600s" not in operation)
 
 
 @pytest.mark.parametrize(
