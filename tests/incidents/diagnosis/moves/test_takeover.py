@@ -111,13 +111,13 @@ def test_a_node_that_was_away_already_is_the_cause(tmp_path, again, why, step):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("back", "step"),
+    ("back", "needs_start"),
     [
-        ([], "Start the cluster on n1"),
-        ([*start_node(2400, "n1"), *form_ring(2401, "n2", "1 2", " joined: 1")], ""),
+        ([], True),
+        ([*start_node(2400, "n1"), *form_ring(2401, "n2", "1 2", " joined: 1")], False),
     ],
 )
-def test_the_vote_that_was_missing_already_is_the_cause_of_a_lost_quorum(tmp_path, back, step):
+def test_the_vote_that_was_missing_already_is_the_cause_of_a_lost_quorum(tmp_path, back, needs_start):
     quorate = "corosync[87]:   [QUORUM] This node is within the primary component and will provide service."
     inquorate = (
         "corosync[87]:   [QUORUM] This node is within the non-primary component and will NOT provide any services."
@@ -142,7 +142,7 @@ def test_the_vote_that_was_missing_already_is_the_cause_of_a_lost_quorum(tmp_pat
     )
     (cause,) = told.said("cause")
     assert re.search("vote of n1 was missing .*shut down at 10:16:40", cause)
-    assert step in told.steps
+    assert ("Start the cluster on n1" in told.steps) == needs_start
 
 
 def test_wait_for_all_does_not_wait_for_a_remote_node(tmp_path):
