@@ -56,7 +56,7 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.timeline.entry import Proof
-from pcmklog.words import NOBODY, listing
+from pcmklog.words import NOBODY, clock, listing
 
 MAX_CAUSES = 3
 AFTER_FENCING_S = 5.0  # a fault that is logged sooner may have begun before the fencing
@@ -130,7 +130,7 @@ def _list_chain(case: IncidentContext) -> list[Prose]:
     shutdown = _describe_shutdown(case) if isinstance(main, observed.ProgramLogged) else []
     return [
         *_sort(before),
-        *_link_result(case, main, faults, result),
+        *_link_result(case, main, faults, result, follows_change=len(before) == 1),
         shutdown,
         [AFTER_FENCING] if follows_fencing(case) else [],
         *_sort([*course, *_quote_error(case, main, result)]),
@@ -177,9 +177,17 @@ def _explains(case: IncidentContext, main: AnyClaim, failure: Finding) -> bool:
 
 
 def _link_result(
-    case: IncidentContext, main: AnyClaim, faults: Sequence[Prose], result: DatedSentence | None
+    case: IncidentContext,
+    main: AnyClaim,
+    faults: Sequence[Prose],
+    result: DatedSentence | None,
+    *,
+    follows_change: bool,
 ) -> list[Prose]:
-    """Return the fault and how it works, followed by the failure that it explains."""
+    """Return the fault and how it works, followed by the failure that it explains.
+
+    With `follows_change`, the only sentence before these is the one on the change.
+    """
     is_explained_by_error = _is_bare_change(main) and any(error.text for error in _list_deciding_error(case))
     mechanism = [] if is_explained_by_error else _explain_mechanism(main)
     if result is None or result.failure is None:
@@ -191,7 +199,10 @@ def _link_result(
     ends_with_need = isinstance(main, concluded.UnitOutOfOrder) and bool(main.thing or main.service)
     if ends_with_need and len(faults) == 1:
         return [say("<fault>, so <event>", fault=drop_full_stop(faults[0]), event=event)]
-    return [*faults[:1], mechanism, *faults[1:], say("As a result, <event>", event=event)]
+    opening = "As a result"
+    if not (faults or mechanism or follows_change):  # the failure is no result of the trigger that was stated last
+        opening = "Because of the change" if main.at is None else f"Because of the change at {clock(main.at)}"
+    return [*faults[:1], mechanism, *faults[1:], say("<opening>, <event>", opening=opening, event=event)]
 
 
 def _quote_error(case: IncidentContext, main: AnyClaim, result: DatedSentence | None) -> list[DatedSentence]:

@@ -154,9 +154,8 @@ def _describe_recurrence(case: IncidentContext) -> Prose:
     is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
     is_down = is_down or bool(case.select_findings(load_graph().unreachable))
     if isinstance(cause, concluded.UnitOutOfOrder):
-        if cause.was_in_order_later:
-            return ["A later reboot had the correct order. No fix is logged, so that may have been chance."]
-        return ["No fix is logged, so the next reboot can fail in the same way."]
+        # After a later reboot in the right order, the logs cannot show whether the order was fixed or was chance.
+        return [] if cause.was_in_order_later else ["No fix is logged, so the next reboot can fail in the same way."]
     return [] if is_down or _is_passing(cause) else _describe_missing_fix(report, cause)
 
 

@@ -38,7 +38,7 @@ def write_cause(account: Account) -> list[Block]:
     heading = choose_cause_heading(account)
     # The part "Comparisons" says this itself, but an excerpt or a status file has nothing to compare.
     is_silent_on_cause = heading == headings.WHAT_HAPPENED and not write_comparisons(account)
-    remark = plain(NOT_FOUND) if is_silent_on_cause else []
+    remark = plain(NOT_FOUND) if is_silent_on_cause and "narrative" in account.incident else []
     blocks = [*account.cause, *make_paragraphs(join_texts(*_list_factors(account), remark))]
     return [*write_question(account.writer, account.noted), *make_part(heading, blocks)]
 
