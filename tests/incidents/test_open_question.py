@@ -45,7 +45,7 @@ def test_every_view_leaves_only_the_origin_of_a_reason_open(tmp_path):
     for view in ("text", "md", "postmortem"):
         text = fold(render(report, view))
         assert "because keys.service had failed" in text
-        assert ("What happened:" if view == "text" else "The cause was not found.") in text
+        assert "What happened:" in text
         assert "not show why systemd did not start" not in text
     assert list_muddled_answers(report) == []
     incident["open_question"] = "cause"

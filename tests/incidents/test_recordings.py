@@ -85,7 +85,7 @@ def test_the_key_of_pacemaker_remote_is_not_compared_with_that_of_corosync(tmp_p
 
 def test_a_state_in_the_real_log_of_salt_is_the_cause():
     screen = fold(render_screen(sample_report(SAMPLES / "outages/masked-by-salt.tar.xz")))
-    assert "the unit nginx was masked on menu2. Salt made this change" in screen
+    assert "the unit nginx was masked on menu2 when Salt ran a task" in screen
 
 
 @pytest.mark.parametrize(

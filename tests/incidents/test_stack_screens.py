@@ -169,7 +169,7 @@ def test_the_invariants_notice_their_breach():
         ("agent-package-upgraded", "site-agents was changed .* spool_dir .* site-agents:all 1.4 2.0", "Reinstall"),
         (
             "fenced-by-unseen-peer",
-            "Cause: The cause was not found.* pcmk-1 had no quorum .*Impact:",
+            "What happened:.* pcmk-1 had no quorum .*Impact:",
             "Cause: pcmk-1",
         ),
     ],

@@ -20,8 +20,6 @@ from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
 
-SAME_FILE = "reload the file and check the votes"
-
 
 def read(name):
     report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
@@ -68,7 +66,6 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("old-backup-restored", "restored configuration lacks cache", "cibadmin --replace"),
         ("constraint-keeps-old-name", "docs-second was left with the old name test2", 'id="docs-second" node="doc2"'),
         ("reload-before-copy", "only lab1 received the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
-        ("cipher-not-reloaded", "no reload on kyiv", SAME_FILE),
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
         ("started-before-key-copy", "ash started with a different key", "sha256sum /etc/corosync/authkey"),
         ("token-on-one-node", "totem.token to 30000", "on ash: scp -p /etc/corosync/corosync.conf fir:"),

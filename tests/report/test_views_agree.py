@@ -76,8 +76,9 @@ def test_a_watch_has_one_line_for_the_failure_and_calls_it_no_cause(run):
     stop = [each.replace("start op", "stop op") for each in start(2000, "error", busy)]
     log = "".join([*stop, line(2008, lost, "n1"), line(2010, fenced, "n1")])
     shown = run("watch", "-", input=log).stdout
-    failure, *others = re.findall(r"(?m)^ +Cause: .*", shown)
-    assert all("Cause: The cause was not found." in other for other in others)
+    failure, *others = re.findall(r"(?m)^ +What happened: .*", shown)
+    assert "Cause:" not in shown
+    assert all(text.endswith("The cause was not found.") for text in (failure, *others))
     assert shown.count("critical: n2 was fenced") == 1
-    assert failure.lstrip().startswith("Cause: The cause was not found. The stop of shop on n2 failed")
+    assert failure.lstrip().startswith("What happened: The stop of shop on n2 failed")
     assert "target is busy" in failure

@@ -16,7 +16,7 @@ from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
-from pcmklog.report.narrative import findings, unnoticed_errors
+from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import (
     list_names,
     word_claim,
@@ -70,14 +70,16 @@ OBSTACLES = (observed.NoPlace, concluded.NodeUnavailable, concluded.RecoveryWait
 """The causes that prevent a recovery.  They do not explain the failure that made the recovery necessary."""
 
 
-def list_cause_sentences(case: IncidentContext) -> list[Prose]:
-    """Return the sentences of the part "Cause" or "What happened"."""
-    if error := unnoticed_errors.find_unnoticed_error(case):
-        return unnoticed_errors.list_cause_sentences(case, error)
-    return drop_repeats(_list_record(case) if case.cause is None else _list_chain(case))
+def list_cause_sentences(case: IncidentContext, *, has_comparisons: bool = True) -> list[Prose]:
+    """Return the sentences of the part "Cause" or "What happened", for a view that may also show the comparisons."""
+    if case.cause is not None:
+        return drop_repeats(_list_chain(case))
+    comparison = case.report.comparison
+    shows_last_lines = has_comparisons and comparison is not None and bool(comparison.last_lines)
+    return drop_repeats(_list_record(case, quotes_error=not shows_last_lines))
 
 
-def _list_record(case: IncidentContext) -> list[Prose]:
+def _list_record(case: IncidentContext, *, quotes_error: bool) -> list[Prose]:
     """Return what set the incident off, what failed, and how the service came back."""
     began = date_failure(case, case.first_failure)
     course = [*list_failure_sentences(case, [case.first_failure]), *describe_reaction(case)]
@@ -89,13 +91,11 @@ def _list_record(case: IncidentContext) -> list[Prose]:
     # A fencing that no finding explains counts as the first failure, although others may have come before it.
     earlier = [one for one in course if -inf < one.at < began - 1] if case.first_failure in case.fencings else []
     later = [sentence for sentence in course if sentence not in earlier]
-    comparison = case.report.comparison
-    has_last_lines = bool(comparison and comparison.last_lines)  # they show the error among the lines around it
     return [
         *_sort([*_list_triggers(case), *earlier]),
         failure,
         _describe_shutdown(case),
-        [] if has_last_lines else write_error(case),
+        write_error(case) if quotes_error else [],
         *_sort(later),
         describe_return(case),
         [NOT_SOUGHT] if case.report.diagnosis is None else [],

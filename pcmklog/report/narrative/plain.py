@@ -73,7 +73,7 @@ class PlainNarrative:
     @cached_property
     def brief(self) -> list[str]:
         """The paragraphs on the impact and the cause."""
-        cause = self._spell(lambda case: [join_sentences(list_cause_sentences(case))])
+        cause = self._spell(lambda case: [join_sentences(list_cause_sentences(case, has_comparisons=False))])
         if self.case.cause is None:
             return [*self.impact, *(f"{headings.WHAT_HAPPENED}: {text} {NOT_FOUND}" for text in cause)]
         return [*self.impact, *(f"{headings.CAUSE}: {text}" for text in cause)]

@@ -99,8 +99,8 @@ def test_watch_gives_the_diagnosis_of_analyze(
     assert (event.details["grade"], event.details["read"]) == (report.grade, "all files")
     assert event.details["open_question"] == report.open_question
     assert named in text
-    assert "Cause:" in text
-    assert ("Cause: The cause was not found." in text) == (report.grade != "cause")
+    assert ("Cause:" if report.grade == "cause" else "What happened:") in text
+    assert ("The cause was not found." in text) == (report.grade != "cause")
 
 
 def test_the_newest_files_that_fit_are_selected_without_a_gap(tmp_path: Path) -> None:

@@ -1,5 +1,7 @@
 """The cause of a failure is found in lines that no template knows, and the next step follows from it."""
 
+import re
+
 import pytest
 
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -39,7 +41,7 @@ def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
 
 def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
     report = report_of(tmp_path, *start(2000, "error"))
-    assert "Cause: The cause was not found." in read_summary(report)
+    assert re.search("What happened: .* The cause (was not found|is not established)", read_summary(report))
     assert "journalctl" not in report["verdict"]["next"]
 
 

@@ -115,7 +115,7 @@ def change_incident(report, **fields):
 def test_an_open_cause_has_what_is_established_but_no_nearby_lines(killed):
     line = {"node": "n1", "file": "n1/syslog", "line": 7, "text": "licence expired"}
     text = change_incident(killed, key_lines=[make_entry("", [line])])
-    assert "**Cause:** The cause was not found. Node tky-kv01 stopped responding" in fold(text)
+    assert "**What happened:** Node tky-kv01 stopped responding" in fold(text)
     assert "licence expired" not in text
 
 

@@ -31,7 +31,7 @@ def test_the_cause_has_its_command_and_is_explained_by_its_mechanism():
     cause = cut_section(screen, "Cause")
     assert cause.count("was masked") == 1
     assert all(value in cause for value in ("15:27:57", "px-south", "ops", "systemctl mask squid"))
-    assert cause.count("A masked unit cannot be started.") == 1
+    assert cause.count("A masked unit cannot be started, so proxy-squid failed to start") == 1
     assert {*re.findall(r"(\d\d):\d\d:\d\d", screen)} == {"15"}
 
 

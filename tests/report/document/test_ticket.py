@@ -42,7 +42,7 @@ def test_terminal_view_counts_wide_characters_twice() -> None:
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = fold(summary.render(rich()))
-    assert re.search("Cause: The cause was not found. pcmk-2 was fenced .* Corosync was stopped while .* Impact:", said)
+    assert re.search("What happened: pcmk-2 was fenced .* Corosync was stopped while .* Impact:", said)
     assert "Incident i1: pcmk-2 was fenced" in said
     assert "Incident i2: fork failed three times on pcmk-3 at 06:40:20" in said
     assert re.search(r"Evidence pcmk-2/corosync.log:101 .{,40}crmd\S* .{,20}Corosync was ", said)

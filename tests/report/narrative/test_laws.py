@@ -83,8 +83,8 @@ def test_a_health_check_that_only_noticed_an_outage_is_not_its_cause(tmp_path):
 
 def test_the_parts_of_a_post_mortem_are_in_the_order_of_reading(tmp_path):
     postmortem = read_postmortem(analyze_shop(tmp_path, *QUIET, *LOST, *start_shop(330, "n2")))
-    parts = ["Cause:", "Impact:", "State at the end of the logs (10:08:20):", "Still at risk:", "## Timeline"]
+    parts = ["What happened:", "Impact:", "State at the end of the logs (10:08:20):", "Still at risk:", "## Timeline"]
     places = [postmortem.index(part) for part in (*parts, "## Evidence", "## What to do")]
     assert places == sorted(places)
-    assert "**Cause:** The cause was not found." in postmortem
+    assert "**Cause:**" not in postmortem
     assert "Node n1 was fenced at 10:05:24." in postmortem
