@@ -62,7 +62,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
     ("name", "cause", "step"),
     [
         ("renamed-while-running", "shop-ip was not stopped first", "cleanup shop-vip"),
-        ("maintenance-ended-early", "maintenance mode was ended before por2 had rejoined", "crm_mon"),
+        ("maintenance-ended-early", "maintenance mode was ended before por2 had rejoined", "por2 was fenced"),
         ("old-backup-restored", "restored configuration lacks cache", "cibadmin --replace"),
         ("constraint-keeps-old-name", "docs-second was left with the old name test2", 'id="docs-second" node="doc2"'),
         ("reload-before-copy", "only lab1 received the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
