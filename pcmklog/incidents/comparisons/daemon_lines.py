@@ -11,7 +11,7 @@ from typing import NamedTuple
 from pcmklog.database.once import once_per_bundle
 from pcmklog.incidents.comparisons.busy_times import find_occasion
 from pcmklog.incidents.comparisons.focus import Focus
-from pcmklog.incidents.comparisons.lead import load_lead_pattern
+from pcmklog.incidents.comparisons.objects import load_lead_pattern
 from pcmklog.incidents.comparisons.rarity import Histories, Rarity, list_troubled_days
 from pcmklog.incidents.failures.line_ties import unwrap
 from pcmklog.incidents.failures.tied_lines import reports_trouble

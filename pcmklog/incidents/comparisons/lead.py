@@ -1,12 +1,8 @@
 """An entry of the four lists, and the things that it can be about, as values."""
 
-import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from functools import cache
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
-
-from pcmklog.common import packaged
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState
@@ -174,16 +170,3 @@ def rank_leads(leads: Iterable[Lead], least: float) -> list[Lead]:
 
 def _order(lead: Lead) -> tuple[float, float, str]:
     return -round(lead.score, 6), lead.at or 0.0, lead.node or ""
-
-
-@cache
-def load_lead_table() -> dict[str, Any]:
-    """Return `leads.toml`."""
-    return packaged.table(__package__, "leads.toml")
-
-
-@cache
-def load_lead_pattern(key: str) -> re.Pattern[str]:
-    """Return the regular expressions of a key of `leads.toml` as one."""
-    patterns = load_lead_table()[key]
-    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns))

@@ -8,15 +8,8 @@ from pcmklog.incidents.comparisons.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.comparisons.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.focus import Focus
-from pcmklog.incidents.comparisons.lead import (
-    LastLine,
-    Lead,
-    NewLine,
-    Relation,
-    StoppedLine,
-    load_lead_pattern,
-    rank_leads,
-)
+from pcmklog.incidents.comparisons.lead import LastLine, Lead, NewLine, Relation, StoppedLine, rank_leads
+from pcmklog.incidents.comparisons.objects import load_lead_pattern
 from pcmklog.incidents.comparisons.rarity import ON_PEERS
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster, load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason

@@ -5,10 +5,10 @@ import re
 from collections.abc import Iterator
 from functools import cache, lru_cache
 from ipaddress import ip_network
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.comparisons.lead import load_lead_table
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.history.change import is_within
 
@@ -203,6 +203,19 @@ def list_directories(path: str) -> Iterator[str]:
     while path.startswith("/") and len(path := posixpath.dirname(path)) > 1 and path.strip("/"):
         if path not in load_words("general_folders"):
             yield path
+
+
+@cache
+def load_lead_table() -> dict[str, Any]:
+    """Return `leads.toml`."""
+    return packaged.table(__package__, "leads.toml")
+
+
+@cache
+def load_lead_pattern(key: str) -> re.Pattern[str]:
+    """Return the regular expressions of a key of `leads.toml` as one."""
+    patterns = load_lead_table()[key]
+    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns))
 
 
 @cache

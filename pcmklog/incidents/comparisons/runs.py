@@ -13,7 +13,7 @@ from pcmklog.incidents.comparisons.last_lines import (
     read_run,
     select_last_lines,
 )
-from pcmklog.incidents.comparisons.lead import load_lead_pattern
+from pcmklog.incidents.comparisons.objects import load_lead_pattern
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_false_starts
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.parsers.resource_names import strip_instance

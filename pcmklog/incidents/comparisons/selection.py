@@ -6,7 +6,8 @@ from itertools import islice
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.last_lines import only_repeats_result
-from pcmklog.incidents.comparisons.lead import Lead, NewLine, UnitsChanged, load_lead_pattern
+from pcmklog.incidents.comparisons.lead import Lead, NewLine, UnitsChanged
+from pcmklog.incidents.comparisons.objects import load_lead_pattern
 from pcmklog.incidents.comparisons.similarity import list_message_words
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S, JUST_BEFORE_S

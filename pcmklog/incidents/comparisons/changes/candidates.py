@@ -14,8 +14,15 @@ from pcmklog.incidents.comparisons.changes import value
 from pcmklog.incidents.comparisons.changes.subsystems import is_listed_as, list_subsystems
 from pcmklog.incidents.comparisons.changes.value import RankedChange
 from pcmklog.incidents.comparisons.changes.weights import MINOR, UNKNOWN_EFFECT, USUAL, weigh_command
-from pcmklog.incidents.comparisons.lead import FileWritten, UnitsChanged, load_lead_pattern
-from pcmklog.incidents.comparisons.objects import LETTERS, NamedObject, ObjectKind, is_general, list_objects
+from pcmklog.incidents.comparisons.lead import FileWritten, UnitsChanged
+from pcmklog.incidents.comparisons.objects import (
+    LETTERS,
+    NamedObject,
+    ObjectKind,
+    is_general,
+    list_objects,
+    load_lead_pattern,
+)
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.state.config.changes import Change as CibChange
 from pcmklog.state.config.changes import read_changes

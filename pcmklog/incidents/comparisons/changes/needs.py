@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pcmklog.incidents.comparisons.changes import surroundings
 from pcmklog.incidents.comparisons.changes.value import Failed, Link, LinkKind
 from pcmklog.incidents.comparisons.focus import Focus
-from pcmklog.incidents.comparisons.lead import Relation, RelationKind, load_lead_table
+from pcmklog.incidents.comparisons.lead import Relation, RelationKind
 from pcmklog.incidents.comparisons.objects import (
     LOCAL,
     MAX_TEXT,
@@ -23,6 +23,7 @@ from pcmklog.incidents.comparisons.objects import (
     list_directories,
     list_objects,
     list_words,
+    load_lead_table,
     load_words,
 )
 from pcmklog.incidents.failures import footprints
