@@ -29,8 +29,9 @@ def test_what_a_good_run_logs_too_is_not_the_cause(tmp_path):
     usual = "widgetd[700]: cannot open /etc/widgetd/extra.conf: No such file or directory"
     new = "widgetd[700]: ERROR: licence is invalid"
     report = report_of(tmp_path, *start(100, "ok", usual, node="n1"), *start(2000, "error", usual, new))
-    assert said(report, "cause") == ["widgetd: licence is invalid"]
-    assert report["verdict"]["next"].startswith("Fix the problem that widgetd reports on n2.")
+    assert said(report, "cause") == []
+    last_lines = report["postmortem"]["incidents"][0]["narrative"]["comparisons"]["last_lines"]
+    assert [row["line"]["text"].endswith(new) for row in last_lines if row["is_new"]] == [True]
 
 
 def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
