@@ -159,7 +159,7 @@ def _offer_search_for_loss(store: Store, report: IncidentReport, fault: Finding)
 
 def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:
     """Yield the steps for what made the incident worse, or keeps a vote or a node out."""
-    graph = causes.load_graph()
+    graph, told = causes.load_graph(), (report.root, report.headline.finding)
     for fault in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
         repair, blocks = find_lesson(fault, "repair"), get_impact(fault.code).blocks_recovery
         if repair and not (blocks and _comes_of_setting(report, fault)):
@@ -168,6 +168,10 @@ def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:
             is_due = blocks or is_first or bool(fault.resources)  # else it is for the next time
             restores, stage = is_due and not is_restored(store, report), Stage.REPAIR if is_due else Stage.FOLLOW_UP
             yield RuleOffer(Action(step, (), restores, fault=fault, stage=stage), FENCE_DEVICE * blocks, is_first)
+    if report.diagnosis and is_excerpt(store):  # somebody chose the lines of the other node too
+        grave = (fault for fault in report.findings if fault.severity in GRAVE and fault.at and not fault.caused_by)
+        separate = (own for own in grave if all(own.code != other.code and own.node != other.node for other in told))
+        yield from islice((offer for own in separate for offer in _offer_first_step(own, restores=False)), 1)
     lacking = (fault for fault in report.findings if fault.variant in LACKS_VOTE and fault.severity == "error")
     yield from (offer for fault in islice(lacking, 1) for offer in _offer_first_step(fault, DEVICE_VOTES))
     out = {claim.name for claim in report.state if not claim.is_well}

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pcmklog.model import AdviceStep, Event, Finding
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.devices import lacks_fence_device
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
 from pcmklog.state.membership.links import DeadLink, list_fallen_links
@@ -72,6 +73,7 @@ class FinalState:
     waiting: Collection[str] = ()  # the nodes that have been alone and without quorum since Corosync started
     failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
     find_manual_work: Callable[[], Mapping[str, Sequence[ManualWork]]] = dict  # on the storage of each resource
+    is_fence_device: Callable[[str], bool] = field(default=lambda _resource: False)
     lacks_fence_device: bool = False  # the input proves that the cluster has none
     unused: Collection[str] = ()  # the nodes that have run no resource since their Pacemaker started
     dead_links: Sequence[DeadLink] = ()  # the links that are down between two members
@@ -184,6 +186,7 @@ def read_final_state(store: Store) -> FinalState:
         fenced=list_fenced_nodes(store),
         waiting=list_waiting_nodes(store),
         failed_stops=history.list_failed_stops(),
+        is_fence_device=lambda resource: is_fence_device(store, resource),
         lacks_fence_device=lacks_fence_device(store),
         unused=list_unused_nodes(store),
         dead_links=[link for link in list_fallen_links(store) if all(nodes.get(end) == "member" for end in link.nodes)],

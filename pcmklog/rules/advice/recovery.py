@@ -187,7 +187,9 @@ class Recovery:
 
     def _list_unseen(self, goal: Goal) -> list[str]:
         book = load_runbooks()[goal.name]
-        reached = (kind for kind in self.state.unseen if book.reach.get(kind) != "never")
+        reached = [kind for kind in self.state.unseen if book.reach.get(kind) != "never"]
+        if self.state.is_fence_device(dict(goal.values).get("resource", "")):  # it has no data
+            reached = [kind for kind in reached if kind != "copies"]
         return [kind for kind in reached if book.stops or kind in NAMED_IF_UNSEEN]
 
     def _find_unmet(self, goal: Goal) -> Objection | None:

@@ -31,6 +31,19 @@ Jun  2 06:10:00 oak corosync[30]:   [TOTEM ] Initializing transport (UDP/IP Unic
 Jun  2 12:00:00 oak corosync[30]:   [TOTEM ] FAILED TO RECEIVE
 """
 CASES = {
+    "fence device": (
+        (
+            "Online: [ oak ]\n\n pdu (stonith:fence_apc): Stopped\n\nFailed Resource Actions:\n"
+            "  * pdu_start_0 on oak 'error' (1): call=9, status='complete', last-rc-change='Tue Jun  2 12:00:00 2026'\n"
+        ),
+        ["cleanup"],
+        ["copies of the data"],
+    ),
+    "risky remedy": (
+        "Jun  2 12:00:00 oak IPaddr2(door)[71]: ERROR: More than 1 routes match 192.0.2.8/28.\n",
+        ["Caution: If the following change"],
+        ["If this change"],
+    ),
     "xml": (STATUS_XML, ["It lists oak and ash as online", '<node name="elm"', "UNCLEAN means"], ['name="ash"']),
     "just stopped": (LOST_LEAVE_MESSAGE.format(50, 50), ["whether elm is node 7"], ["without a clean", "<node>"]),
     "stopped earlier": (LOST_LEAVE_MESSAGE.format(10, 10), ["node 7 dropped out"], ["Node node 7", "elm is node 7"]),
