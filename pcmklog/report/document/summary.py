@@ -20,6 +20,7 @@ from pcmklog.report.document import full_text, review
 from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.build import suggest_evidence
 from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import Note, make_entry
 from pcmklog.report.narrative.parts import (
@@ -138,7 +139,9 @@ def _write_without_incident(writer: Writer) -> Iterator[Block]:
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []))
     yield from proof.write_case_evidence(writer)
-    yield from write_review_actions(writer, no_incident.list_actions(writer))
+    yield from background.write_responses(writer)
+    general_step = suggest_evidence(writer.report)  # the last line of the summary says the same
+    yield from write_review_actions(writer, [step for step in no_incident.list_actions(writer) if step != general_step])
     yield from authored.write_remarks(writer, writer.noted)
     yield from proof.write_case_doubts(writer)
     yield from custom_rules.write_custom_findings(writer)

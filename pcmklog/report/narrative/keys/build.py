@@ -260,7 +260,12 @@ def suggest_reading(report: Report) -> str:
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
     if facts.has_no_logs(report):
         return "Add the logs of the nodes, if a service failed: most faults show only there."
-    command = f"`pcmklog evidence {bundle} --around '<time>'`"
+    return suggest_evidence(report)
+
+
+def suggest_evidence(report: Report) -> str:
+    """Return the step for a reader who knows of a failure that the cluster did not record."""
+    command = f"`pcmklog evidence {facts.quote_inputs(report)} --around '<time>'`"
     return f"If a service failed anyway, check what changed and what was new at that time:\n{command}"
 
 

@@ -49,11 +49,9 @@ def write_hints(writer: Writer, accounts: Sequence[Account], *, details: bool) -
 
 def refer_to_commands(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
     """Return the last line of the summary, which says where to find what the summary omits."""
-    if not accounts:
-        return write_hint(writer, f"{EVERY_EVENT} {IF_FAILED_ANYWAY}")
-    if accounts[0].is_established or "case_notes" in writer.report:
+    if "case_notes" in writer.report or (accounts and accounts[0].is_established):
         return write_hint(writer, EVERY_EVENT)
-    return write_hint(writer, f"{EVERY_EVENT} {MORE_COMPARISONS}")
+    return write_hint(writer, f"{EVERY_EVENT} {MORE_COMPARISONS if accounts else IF_FAILED_ANYWAY}")
 
 
 def write_hint(writer: Writer, hint: str) -> list[Block]:
