@@ -470,7 +470,7 @@ def test_of_a_partial_bundle_only_false_statements_count(trial):
 @pytest.mark.parametrize(
     ("name", "old"),
     [
-        *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "found", "hung")),
+        *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "happened", "hung")),
         *(("postmortem", old) for old in ("shop", "40", "`ash`", "established", "hung")),
         *(("page", old) for old in ("shop", "40", "found", "Recovered")),
     ],
@@ -490,7 +490,7 @@ def test_a_format_that_differs_from_the_json_is_false(trial, name, old):
         ("It was reset. A hung node is silent. It hung.", True),
     ],
 )
-def test_only_sentences_of_the_json_may_interrupt_the_cause_in_the_summary(trial, cause, is_false):
+def test_the_summary_has_the_sentences_of_the_cause_in_their_order(trial, cause, is_false):
     narrative = trial.section["narrative"]
     narrative["cause"] = ["It hung. It was reset."]
     narrative["cause_sentences"] = [["It hung."], ["A hung node is silent."], ["It was reset."]]
@@ -518,7 +518,7 @@ def test_the_readers_understand_the_real_formats(tmp_path):
     report = analyze([logs.bundle(tmp_path, {"ash/messages": logs.text(log)})])
     summary = read_summary(render(report, "text"))
     assert {name: {*shown} for name, shown in summary.items()} == {
-        name: {"Title", "Impact", "Cause"} for name in ("i1", "i2")
+        name: {"Title", "Impact", "What happened"} for name in ("i1", "i2")
     }
     lengths = [length for shown in summary.values() for length in OUTAGE_LENGTH.findall(shown["Impact"])]
     assert [shows_duration(length, 235) for length in lengths] == [True, True]

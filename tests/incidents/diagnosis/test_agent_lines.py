@@ -88,10 +88,10 @@ def test_the_error_of_a_taught_service_is_the_cause_in_the_headline(tell, line):
     assert "after each import" in report["postmortem"]["incidents"][0]["prevention"][0]
 
 
-def test_the_removal_of_a_taught_folder_is_blamed(tell):
+def test_the_removal_of_a_taught_folder_is_suspected(tell):
     taught = SHOPD.replace("/var/lib/shopd", "/srv/ledgers")
     report = tell(sudo(150, "n2", "rm -r /srv/ledgers"), *move(say("shopd failed to start")), taught=taught)
-    assert "rm -r /srv/ledgers" in read(report, "cause")
+    assert "/srv/ledgers" in str(report["postmortem"]["incidents"][0]["narrative"]["possible_causes"])
     assert "parameter folders" not in str(report)
 
 

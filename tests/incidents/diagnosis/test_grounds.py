@@ -29,7 +29,7 @@ def test_a_cause_comes_with_its_link_and_its_author(report, view):
     printed = render_details(report) if view == "text" else render(report, view)
     text = fold(re.sub("<[^>]*>", "", printed) if view == "html" else printed)
     assert "when user ops ran" in text
-    assert "shop needs /srv/shop/data, so shop failed to start" in text
+    assert "As a result, shop failed to start" in text
 
 
 def test_the_json_report_has_the_grounds_of_a_cause(report):

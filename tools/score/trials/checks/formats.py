@@ -95,7 +95,7 @@ def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: d
     if not shows_prose(shown["Title"], narrative["title"]):
         yield "the summary has another title"
     cause = shown.get("Cause" if narrative["is_established"] else "What happened", "")
-    if not all(shows_prose(cause, sentence) for sentence in narrative["cause_sentences"]):
+    if not _shows_in_order(cause, narrative["cause_sentences"]):
         yield "the summary has another cause"
     impact = shown.get("Impact", "")
     if not shows_prose(impact, narrative["impact"]):
@@ -106,6 +106,17 @@ def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: d
             shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over
         ):
             yield f"the summary has an outage of {length}, and the JSON's impact does not"
+
+
+def _shows_in_order(text: str, sentences: list[list[str | Json]]) -> bool:
+    """Return whether a text has the sentences in their order."""
+    words = text.split()
+    for sentence in sentences:
+        ends = (end for end in range(len(words) + 1) if shows_prose(" ".join(words[:end]), sentence))
+        if (end := next(ends, None)) is None:
+            return False
+        words = words[end:]
+    return True
 
 
 def _shows_cause(text: str, narrative: Json) -> bool:
