@@ -91,7 +91,8 @@ def test_the_error_of_a_taught_service_is_the_cause_in_the_headline(tell, line):
 def test_the_removal_of_a_taught_folder_is_suspected(tell):
     taught = SHOPD.replace("/var/lib/shopd", "/srv/ledgers")
     report = tell(sudo(150, "n2", "rm -r /srv/ledgers"), *move(say("shopd failed to start")), taught=taught)
-    assert "/srv/ledgers" in str(report["postmortem"]["incidents"][0]["narrative"]["possible_causes"])
+    statements = report["incidents"][0]["diagnosis"]["statements"]
+    assert any(one["role"] == "candidate" and "/srv/ledgers was removed" in one["text"] for one in statements)
     assert "parameter folders" not in str(report)
 
 
