@@ -91,10 +91,9 @@ def test_procedures_name_only_steps_checks_and_codes_that_exist():
     assert {check for procedure in load_procedures() for check in procedure.checks} == CHECKS.keys()
 
 
-def test_a_maintenance_long_after_a_stop_was_not_meant_for_that():
+def test_a_maintenance_after_a_stop_is_other_work():
     stop = step(0, "stop", "a", DAY)
-    assert recognise(stop, step(30, "maintenance", until=90)) == ["restart-node"]
-    assert recognise(stop, step(3600, "maintenance", until=3700)) == ["restart-node", "maintenance"]
+    assert recognise(stop, step(30, "maintenance", until=90)) == ["restart-node", "maintenance"]
 
 
 def test_two_nodes_with_one_id_are_no_removal(tmp_path):

@@ -6,6 +6,7 @@ An operator usually has a reason for such a command, and the last messages of th
 import re
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
@@ -118,10 +119,7 @@ def _has_recorded_failure(store: Store, run: Run, command: Activity) -> bool:
 
 def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
     unit = next(iter(map_units(store).get(run.resource, ())), "")
-    since = max(coalesce(run.since, -inf), command.ts - LOOK_BACK_S)
-    # A program that systemd has started again since is another process.
-    steps = index_unit_steps(store).between([run.node], since, command.ts)
-    since = max([since, *(step.ts for step in steps if (step.unit, step.kind) == (unit, "unit.started"))])
+    since = max(_date_start(store, run, unit, command.ts), command.ts - LOOK_BACK_S)
     programs = _list_own_programs(store, run, unit)
     lines = read_lines(store, run.node, since, command.ts + EFFECT_S, skipped_formats=CLUSTER_FORMATS)
     own = [line for line in lines if line.node == run.node and line.program.lower() in programs]
@@ -129,6 +127,18 @@ def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
     fatal_error = _find_fatal_error(store, before, own[len(before) :])
     settings = _list_hiding_settings(store, run.node, unit)
     return ManualRestart(command, run.resource, run.node, unit, tuple(before[-MAX_LINES:]), fatal_error, settings)
+
+
+def _date_start(store: Store, run: Run, unit: str, until: float) -> float:
+    """Return when a resource's program was last started.  Earlier lines are those of another process."""
+    confirmed = coalesce(run.since, -inf)
+    steps = index_unit_steps(store).between([run.node], confirmed - EFFECT_S, until)
+    own = sorted((step for step in steps if step.unit == unit), key=attrgetter("ts", "id"))
+    if not own or own[-1].kind != "unit.started":
+        return confirmed
+    # The program can already die while its unit is starting.
+    began: float = own[-2].ts if len(own) > 1 and own[-2].kind == "unit.starting" else own[-1].ts
+    return began
 
 
 def _list_own_programs(store: Store, run: Run, unit: str) -> Collection[str]:

@@ -80,7 +80,7 @@ def _quote_last_lines(writer: Writer) -> Iterator[Block]:
         _command, *lines = finding["evidence"]
         remark = "These are its program's last messages before that command:"
         if not lines:
-            remark = "The logs have no earlier message of its program."
+            remark = "No recent message of its program was found."
         yield from make_paragraphs(writer.mark(f"{finding['title']} {remark}"))
         yield from list_texts(writer.cite([writer.quote_line(line)], [line]) for line in lines)
 
