@@ -1,5 +1,6 @@
 """What a program logged before a manual restart is shown, and a command that has the effect seen is its cause."""
 
+import re
 import shutil
 
 import pytest
@@ -76,8 +77,11 @@ def test_only_some_commands_end_a_machine_at_once(command, resets):
 
 
 @pytest.mark.slow
-def test_a_forced_reboot_is_the_cause_of_an_unclean_stop(tmp_path):
+@pytest.mark.parametrize("returns", [True, False])
+def test_a_forced_reboot_is_the_cause_of_an_unclean_stop(tmp_path, returns):
     shutil.copytree(RULE_SAMPLES / "ORD109/bad", tmp_path / "case")
+    for log in [] if returns else (tmp_path / "case").glob("*/*"):
+        log.write_text(re.sub(r"(?m)^Nov 22 07:12:(?:3[7-9]|4).*\n", "", log.read_text()))
     bundle(tmp_path / "case", {"node2/auth.log": FORCED_REBOOT})
     (incident,) = analyze([tmp_path / "case"], page=False)["incidents"]
     assert 'because the command "systemctl reboot -ff" was run on node2' in incident["sentence"]

@@ -27,7 +27,7 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.subjects import is_operation, names_program
 from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.model import Line
+from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import list_program_names
 from pcmklog.rules.engine import causes
@@ -40,6 +40,8 @@ from pcmklog.state.host.boots.shutdowns import SLACK_S as SHUTDOWN_SLACK_S
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.creation import is_setup
 from pcmklog.state.resources.tables import list_runs
@@ -143,27 +145,35 @@ def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:
 
 def find_forced_reset(case: Case, question: WhyFound) -> Link | None:
     """Return the command that ends a machine at once, if it was run on a node just before that node went down."""
-    finding = question.finding
-    is_end_of_node = finding.code in load_finding_roles()["dated_by_last_line"] and finding.variant != "pacemakerd"
-    if not (is_end_of_node or finding.variant == "sysrq") or finding.node is None or finding.at is None:
-        return None
-    # The finding may be dated by the last line of the cluster's own logs, so the command can be later than that.
-    until = min(finding.at + REACTION_S, finding.until or inf)
-    typed = read_typed_commands(case.store, finding.at - REACTION_S, until + SLACK_S, {finding.node})
+    typed = (
+        one for window in _list_node_ends(case, question.finding) for one in read_typed_commands(case.store, *window)
+    )
     if (reset := next((one for one in typed if is_command_of_kind(one.subject, "resets_node")), None)) is None:
         return None
-    values = {"node": finding.node, "command": reset.subject}
-    cause = conclude(
-        "forced-reset",
-        cite("inferred", reset.proof, reset.ts, finding.node),
-        "cause",
-        node=finding.node,
-        command=reset.subject,
-    )
-    return Link(
-        (cause, cite_activity(reset, "cause", "inferred")),
-        remedies=(make_remedy("forced-reset", finding.node, values),),
-    )
+    node, support = reset.node or "", cite("inferred", reset.proof, reset.ts, reset.node)
+    cause = conclude("forced-reset", support, "cause", node=node, command=reset.subject)
+    remedies = [make_remedy("forced-reset", question.finding, {"node": node})]
+    if map_last_states(case.store).get(node) != "member":
+        remedies.append(replace(make_remedy("start-after-reset", node, {"node": node}), is_addition=True))
+    return Link((cause, cite_activity(reset, "cause", "inferred")), remedies=tuple(remedies))
+
+
+def _list_node_ends(case: Case, finding: Finding) -> Iterator[tuple[float, float, set[str]]]:
+    """Yield from when to when, and on which node, a command can have ended the machine that a finding is about."""
+    roles, at = load_finding_roles(), finding.at
+    if at is None:
+        return
+    is_end_of_node = finding.code in roles["dated_by_last_line"] and finding.variant != "pacemakerd"
+    if finding.node and (is_end_of_node or finding.variant == "sysrq"):
+        # The finding may be dated by the last line of the cluster's own logs, so the command can be later than that.
+        yield at - REACTION_S, min(at + REACTION_S, finding.until or inf) + SLACK_S, {finding.node}
+    elif finding.code in roles["lost_contact"]:
+        # If a node stays down, only its peers show its end.  A command after their first alarm is not its cause.
+        absences = read_absences(case.store)
+        for lost in (one for one in absences if not one.is_planned and abs(one.noticed - at) <= SESSION_S):
+            returns = (one.rejoined for one in absences if one.node == lost.node and one.rejoined)
+            since = max([at - SESSION_S, *(ts for ts in returns if ts <= lost.noticed)])
+            yield since, min(at, case.incident.began or inf) + SLACK_S, {lost.node}
 
 
 def find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
