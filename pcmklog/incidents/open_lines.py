@@ -1,4 +1,4 @@
-"""Errors in the logs that no finding explains: "no faults found" must not stand beside a line that names one."""
+"""Errors in the logs that no finding explains: an all-clear must not stand beside a line that names one."""
 
 import re
 from collections.abc import Iterator, Sequence

@@ -65,7 +65,7 @@ def check_false_texts(pair: Comparison) -> Iterator[Difference]:
     """Yield the texts that the labels call false, and that only the part's summary has."""
     whole, part = (report["verdict"]["summary"].lower() for report in (pair.whole, pair.part))
     for text in map(str.lower, pair.labels.get("false_if", [])):
-        if text != "no faults found" and text in part and text not in whole:
+        if text != "recorded no failure" and text in part and text not in whole:
             yield Difference("false-text", text)
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["port 80"],
     fix_texts=["--add-port=80", "--add-service=http"],
     deciding_lines=["high-availability http"],
-    false_texts=["No faults found", "was fenced", "failed to start"],
+    false_texts=["recorded no failure", "was fenced", "failed to start"],
 )
 
 

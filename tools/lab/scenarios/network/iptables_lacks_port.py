@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["port 6379"],
     fix_texts=["6379"],
     deciding_lines=["dpt:6379"],
-    false_texts=["No faults found", "was fenced", "failed to start"],
+    false_texts=["recorded no failure", "was fenced", "failed to start"],
 )
 RULES = """*filter
 :INPUT DROP

@@ -12,7 +12,7 @@ TRUTH = Truth(
     cause_texts=["eth1"],
     fix_texts=["eth1"],
     deciding_lines=["ethmonitor-eth1"],
-    false_texts=["was fenced", "failed to start", "No faults found"],
+    false_texts=["was fenced", "failed to start", "recorded no failure"],
 )
 
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["iptables -A INPUT -j site", "iptables -A site -p udp -j DROP"],
     fix_texts=["firewall", "5405"],
     deciding_lines=["iptables -A INPUT -j site"],
-    false_texts=["because `firewall-cmd", "because `nft", "No faults found"],
+    false_texts=["because `firewall-cmd", "because `nft", "recorded no failure"],
 )
 CHAIN = (
     "-F",

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["link 0", "link: 0 is down", "eth0", "no connectivity check"],
     fix_texts=["ocf:pacemaker:ping", "ethmonitor", "cable", "switch port"],
     deciding_lines=["link: 0 is down"],
-    false_texts=["was fenced", "no faults found", "lost quorum"],
+    false_texts=["was fenced", "recorded no failure", "lost quorum"],
 )
 
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["nftables.conf", "port 6379", "firewall of app2"],
     fix_texts=["6379", "nftables.conf", "nft add rule"],
     deciding_lines=["tcp dport { 22, 2224 } accept", "nft -f /etc/nftables.conf"],
-    false_texts=["No faults found", "was fenced", "failed to start"],
+    false_texts=["recorded no failure", "was fenced", "failed to start"],
 )
 RULES = """flush ruleset
 table inet filter {

@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["deny out to 10.20.0.0/29"],
     fix_texts=["ufw delete deny out to 10.20.0.0/29"],
     deciding_lines=["ufw deny out to 10.20.0.0/29"],
-    false_texts=["router was down", "gateway was down", "was fenced", "No faults found"],
+    false_texts=["router was down", "gateway was down", "was fenced", "recorded no failure"],
 )
 CONNECTED = """\
 <rsc_location id="maps-connected" rsc="maps">

@@ -13,7 +13,7 @@ TRUTH = Truth(
     kind="hidden cause",
     cause_texts=["both nodes", "without a shutdown", "all nodes", "logs end"],
     fix_texts=["power", "hypervisor", "management board"],
-    false_texts=["was fenced", "No faults found", "fence race", "rebooted by the operator"],
+    false_texts=["was fenced", "recorded no failure", "fence race", "rebooted by the operator"],
 )
 
 

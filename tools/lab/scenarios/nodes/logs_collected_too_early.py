@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["logs of `agenda2` end"],
     fix_texts=["agenda2"],
     deciding_lines=["Unexpected result (Not running"],
-    false_texts=["was fenced", "No faults found", "crashed"],
+    false_texts=["was fenced", "recorded no failure", "crashed"],
 )
 
 

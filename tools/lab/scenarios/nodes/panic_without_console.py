@@ -14,7 +14,7 @@ TRUTH = Truth(
     kind="hidden cause",
     cause_texts=["stopped responding", "uncleanly", "without a trace"],
     fix_texts=["console", "kdump", "hypervisor", "hardware"],
-    false_texts=["No faults found", "homes2 was fenced", "fencing failed", "was shut down", "ran out of memory"],
+    false_texts=["recorded no failure", "homes2 was fenced", "fencing failed", "was shut down", "ran out of memory"],
 )
 
 

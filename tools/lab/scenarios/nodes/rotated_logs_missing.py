@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["logs of `min2`"],
     fix_texts=["min2"],
     deciding_lines=["Unexpected result (Not running)"],
-    false_texts=["was fenced", "No faults found", "crashed"],
+    false_texts=["was fenced", "recorded no failure", "crashed"],
 )
 LOGS = "/var/log/syslog /var/log/auth.log /var/log/pacemaker/pacemaker.log /var/log/corosync/corosync.log"
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["multiple-active", "systemctl start nginx"],
     fix_texts=["systemctl stop nginx", "refresh form-web"],
     deciding_lines=["systemctl start nginx"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["colocat", "Colocat", "different nodes", "not on the same node"],
     fix_texts=["colocat", "group add", "in a group", "one group"],
     deciding_lines=["api-ip        ( lb1 -> lb3 )", "api-proxy     ( lb1 -> lb2 )", "ip-then-proxy"],
-    false_texts=["No faults found", "Nothing has to be done", "api-proxy failed", "was fenced"],
+    false_texts=["recorded no failure", "Nothing has to be done", "api-proxy failed", "was fenced"],
 )
 
 

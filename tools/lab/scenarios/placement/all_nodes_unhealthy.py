@@ -12,7 +12,7 @@ TRUTH = Truth(
     cause_texts=["#health-disk"],
     fix_texts=["#health-disk"],
     deciding_lines=["#health-disk"],
-    false_texts=["was fenced", "failed to start", "No faults found"],
+    false_texts=["was fenced", "failed to start", "recorded no failure"],
 )
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["stop-all-resources"],
     fix_texts=["stop-all-resources"],
     deciding_lines=["stop-all-resources"],
-    false_texts=["was fenced", "failed to start", "No faults found"],
+    false_texts=["was fenced", "failed to start", "recorded no failure"],
 )
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["clone-max"],
     fix_texts=["clone-max"],
     deciding_lines=["clone-max=0"],
-    false_texts=["was fenced", "failed to start", "No faults found"],
+    false_texts=["was fenced", "failed to start", "recorded no failure"],
 )
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["ordered", "before `ev-ip`"],
     fix_texts=["ordered"],
     deciding_lines=["Cannot assign requested address"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

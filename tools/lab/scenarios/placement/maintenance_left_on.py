@@ -23,7 +23,7 @@ TRUTH = Truth(
         "eave maintenance",
     ],
     deciding_lines=["crm configure property maintenance-mode=true", 'name="maintenance-mode" value="true"'],
-    false_texts=["No faults found", "Nothing has to be done", "bill-db was restarted", "was fenced"],
+    false_texts=["recorded no failure", "Nothing has to be done", "bill-db was restarted", "was fenced"],
 )
 
 

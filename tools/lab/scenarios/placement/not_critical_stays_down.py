@@ -11,7 +11,7 @@ TRUTH = Truth(
     cause_texts=["critical", "pkill -9 memcached"],
     fix_texts=["cleanup cat-cache"],
     deciding_lines=["pkill -9 memcached"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

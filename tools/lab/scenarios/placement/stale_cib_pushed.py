@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["cib-push", "shop.xml", "old copy"],
     fix_texts=["resource create", "cibadmin --replace", "diff-against", "pe-input", "restore"],
     deciding_lines=["cib-push /root/shop.xml"],
-    false_texts=["No faults found", "was fenced", "monitor failed"],
+    false_texts=["recorded no failure", "was fenced", "monitor failed"],
 )
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["was fenced because", "fenced itself", "lost quorum, so"],
     fix_texts=["poll1", "no-quorum-policy"],
     deciding_lines=["cluster does not have quorum"],
-    false_texts=["No faults found"],
+    false_texts=["recorded no failure"],
 )
 
 

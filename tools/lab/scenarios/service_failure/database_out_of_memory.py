@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["out of memory", "OOM killer", "oom-kill"],
     fix_texts=["weekly-report", "MemoryMax", "memory"],
     deciding_lines=["Starting weekly-report.service", "Out of memory: Killed process"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 DATABASE = """\
 [Unit]

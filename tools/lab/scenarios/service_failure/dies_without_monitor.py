@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["no monitor", "no recurring monitor", "without a monitor", "not monitored"],
     fix_texts=["op add edge-proxy monitor", "monitor edge-proxy", "op monitor interval", "add a monitor"],
     deciding_lines=["haproxy.service: Main process exited, code=killed"],
-    false_texts=["maintenance mode", "unmanaged", "No faults found", "was restarted by the cluster"],
+    false_texts=["maintenance mode", "unmanaged", "recorded no failure", "was restarted by the cluster"],
 )
 
 

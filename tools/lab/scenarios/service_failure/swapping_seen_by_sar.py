@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["swapping"],
     fix_texts=["memory", "swap"],
     deciding_lines=["pswpout/s"],
-    false_texts=["no lasting swapping", "No faults found"],
+    false_texts=["no lasting swapping", "recorded no failure"],
 )
 EVERY_20_SECONDS = "[Timer]\nOnCalendar=\nOnCalendar=*:*:00/20\nAccuracySec=1s\n"
 JOB = """\

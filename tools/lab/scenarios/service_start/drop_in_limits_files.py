@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["LimitNOFILE=6", "limits.conf"],
     fix_texts=["limits.conf"],
     deciding_lines=["Too many open files"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

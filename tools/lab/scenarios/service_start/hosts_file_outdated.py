@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["/etc/hosts"],
     fix_texts=["/etc/hosts"],
     deciding_lines=["10.20.0.99 vault"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 START = 'said=$(nc -vz -w 4 vault 22 2>&1) || { ocf_exit_reason "$said"; exit 1; }'
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["redis-server"],
     fix_texts=["enable --now redis-server", "enable redis-server"],
     deciding_lines=["Could not connect to Redis at 127.0.0.1:6379"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 START = 'said=$(redis-cli ping 2>&1) || { ocf_exit_reason "$said"; exit 1; }'
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["bind 127.0.0.1", "redis.conf", "loopback"],
     fix_texts=["bind 0.0.0.0", "/etc/redis/redis.conf", "protected-mode"],
     deciding_lines=["bind 127.0.0.1", "redis.conf.dpkg-dist"],
-    false_texts=["No faults found", "firewall", "was fenced"],
+    false_texts=["recorded no failure", "firewall", "was fenced"],
 )
 
 

@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["arp_count"],
     fix_texts=["arp_count"],
     deciding_lines=["Invalid OCF_RESKEY_arp_count"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

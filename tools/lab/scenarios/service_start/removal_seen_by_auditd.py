@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["rm mime.types", "rm /etc/nginx/mime.types"],
     fix_texts=["mime.types"],
     deciding_lines=['a0="rm" a1="mime.types"', 'open() "/etc/nginx/mime.types" failed'],
-    false_texts=["was fenced", "timed out", "No faults found"],
+    false_texts=["was fenced", "timed out", "recorded no failure"],
 )
 RULES = """\
 -w /etc/nginx -p wa -k nginx

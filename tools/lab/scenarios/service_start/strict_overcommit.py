@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["overcommit", "commit limit"],
     fix_texts=["overcommit", "60-db.conf"],
     deciding_lines=["Cannot allocate memory", "vm.overcommit_memory = 2"],
-    false_texts=["No faults found", "elm1 was fenced", "elm2 was fenced", "OOM killer"],
+    false_texts=["recorded no failure", "elm1 was fenced", "elm2 was fenced", "OOM killer"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

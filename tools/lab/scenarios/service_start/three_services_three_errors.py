@@ -11,7 +11,7 @@ TRUTH = Truth(
     cause_texts=["worker_procs", "503.http"],
     fix_texts=["nginx.conf", "503.http"],
     deciding_lines=['unknown directive "worker_procs"', "503.http"],
-    false_texts=["was fenced", "No faults found"],
+    false_texts=["was fenced", "recorded no failure"],
 )
 
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["nightly-backup"],
     fix_texts=["nightly-backup", "force_unmount"],
     deciding_lines=["target is busy", "nightly-backup.service: State 'stop-sigterm' timed out"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 BACKUP = """\
 [Unit]

@@ -11,7 +11,7 @@ TRUTH = Truth(
     cause_texts=["iscsi"],
     fix_texts=["resource-agents-deps", "After=open-iscsi", "After=iscsi"],
     deciding_lines=["Logout of [sid", "I/O error"],
-    false_texts=["No faults found", "mail2 was fenced", "lost its power"],
+    false_texts=["recorded no failure", "mail2 was fenced", "lost its power"],
 )
 # Debian's own unit keeps a session whose file system is busy.
 PLAIN_LOGOUT = "[Service]\nExecStop=\nExecStop=/sbin/iscsiadm -m node --logoutall=all\n"

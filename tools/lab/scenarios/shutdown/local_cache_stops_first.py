@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["redis-server"],
     fix_texts=["After=redis-server.service"],
     deciding_lines=["Could not connect to Redis at 127.0.0.1:6379"],
-    false_texts=["No faults found", "lost its power"],
+    false_texts=["recorded no failure", "lost its power"],
 )
 STOP = 'sleep 3; said=$(redis-cli set scores saved 2>&1) || { ocf_exit_reason "$said"; exit 1; }'
 

@@ -18,7 +18,7 @@ TRUTH = Truth(
     ],
     fix_texts=["TimeoutStopSec", "10-baseline.conf"],
     deciding_lines=["pacemaker.service: State 'stop-sigterm' timed out", "TimeoutStopSec=15"],
-    false_texts=["No faults found", "cedar2 was fenced", "lost its power", "kernel panic"],
+    false_texts=["recorded no failure", "cedar2 was fenced", "lost its power", "kernel panic"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 APP = """\

@@ -13,7 +13,7 @@ TRUTH = Truth(
     fix="Switch vm-sql-01 on, and look in the hypervisor's log for who shut it down.",
     cause_texts=["shut down", "powered off", "power-off", "SIGRTMIN+4"],
     fix_texts=["hypervisor", "power on", "switch on"],
-    false_texts=["crashed", "was fenced", "No faults found"],
+    false_texts=["crashed", "was fenced", "recorded no failure"],
 )
 
 

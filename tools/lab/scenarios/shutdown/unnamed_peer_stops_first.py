@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause_texts=["tallyd"],
     fix_texts=["After=tallyd.service"],
     deciding_lines=["connect to 127.0.0.1 port 7019"],
-    false_texts=["No faults found", "lost its power"],
+    false_texts=["recorded no failure", "lost its power"],
 )
 UNIT = """[Unit]
 Description=Tally of the shifts

@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["vgbooks/copy", "vgbooks-copy", "filesystem in use"],
     fix_texts=["umount", "unmount", "Filesystem resource", "lvremove"],
     deciding_lines=["vgbooks/copy contains a filesystem in use", "mount /dev/vgbooks/copy /mnt"],
-    false_texts=["No faults found", "books2 was fenced", "lost its power", "fencing failed"],
+    false_texts=["recorded no failure", "books2 was fenced", "lost its power", "fencing failed"],
 )
 
 

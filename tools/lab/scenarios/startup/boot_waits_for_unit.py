@@ -12,7 +12,7 @@ TRUTH = Truth(
     cause_texts=["fetch-keys"],
     fix_texts=["fetch-keys"],
     deciding_lines=["Starting fetch-keys.service"],
-    false_texts=["was fenced", "No faults found", "is not enabled"],
+    false_texts=["was fenced", "recorded no failure", "is not enabled"],
 )
 UNIT = """[Unit]
 Description=Fetch the keys of the depot

@@ -12,7 +12,7 @@ TRUTH = Truth(
     cause_texts=["key"],
     fix_texts=["authkey"],
     deciding_lines=["/etc/corosync/authkey"],
-    false_texts=["No faults found", "firewall rule"],
+    false_texts=["recorded no failure", "firewall rule"],
 )
 
 

@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["SBD_STARTMODE", "fencing message", "slot"],
     fix_texts=["message maple1 clear", "message LOCAL clear", "SBD_STARTMODE"],
     deciding_lines=["Found fencing message - aborting start-up", 'SBD_STARTMODE="clean"'],
-    false_texts=["No faults found", "maple2 was fenced", "lost its power", "fencing failed"],
+    false_texts=["recorded no failure", "maple2 was fenced", "lost its power", "fencing failed"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["softdog", "/dev/watchdog", "watchdog device"],
     fix_texts=["softdog", "modprobe", "baseline.conf"],
     deciding_lines=["Module 'softdog' is deny-listed", "isn't a valid watchdog-device", "blacklist softdog"],
-    false_texts=["No faults found", "was fenced", "reset by its watchdog", "lost its power"],
+    false_texts=["recorded no failure", "was fenced", "reset by its watchdog", "lost its power"],
 )
 MODULES = ("cramfs", "dccp", "hfs", "rds", "softdog", "tipc", "udf")
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["all paths", "both paths", "last path", "no path", "active paths: 0", "iscsi", "multipath"],
     fix_texts=["no_path_retry", "multipath", "iscsi", "storage path"],
     deciding_lines=["remaining active paths: 0", "ping timeout of"],
-    false_texts=["No faults found", "scans2 was fenced", "fencing failed", "kernel panic"],
+    false_texts=["recorded no failure", "scans2 was fenced", "fencing failed", "kernel panic"],
 )
 
 

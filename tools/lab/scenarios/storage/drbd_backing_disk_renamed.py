@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["ubdc", "renamed", "device name", "another disk", "wrong disk"],
     fix_texts=["ubdc", "/dev/disk/by-", "persistent name"],
     deciding_lines=["No valid meta data found", "ubdc"],
-    false_texts=["No faults found", "hazel1 was fenced", "hazel2 was fenced", "split brain"],
+    false_texts=["recorded no failure", "hazel1 was fenced", "hazel2 was fenced", "split brain"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

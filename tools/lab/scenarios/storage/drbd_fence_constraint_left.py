@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["drbd-fence-by-handler", "crm-fence-peer"],
     fix_texts=["drbd-fence-by-handler", "crm-unfence-peer"],
     deciding_lines=["drbd-fence-by-handler-r0-birch-drbd-clone", "PingAck did not arrive in time"],
-    false_texts=["No faults found", "birch1 was fenced", "birch2 was fenced", "split brain"],
+    false_texts=["recorded no failure", "birch1 was fenced", "birch2 was fenced", "split brain"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 OPTIONS = 'disk { fencing resource-only; }\nhandlers { fence-peer "/usr/lib/drbd/crm-fence-peer.sh --timeout 20"; }'

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["split brain", "split-brain"],
     fix_texts=["discard-my-data"],
     deciding_lines=["Split-Brain detected but unresolved", "PingAck did not arrive in time"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 
 

@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["No space left", "is full", "was full", "out of space", "disk full"],
     fix_texts=["free space", "free up", "make room", "df -", "all.dump", "daily-export"],
     deciding_lines=["all.dump': No space left on device", "No space left on device"],
-    false_texts=["No faults found", "was fenced", "uncleanly", "out of memory"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly", "out of memory"],
 )
 DATABASE = """\
 [Unit]

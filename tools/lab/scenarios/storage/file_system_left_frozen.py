@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["volume-copy", "fsfreeze", "frozen"],
     fix_texts=["volume-copy", "fsfreeze", "thaw"],
     deciding_lines=["volume-copy.service: Failed with result", "fsfreeze --freeze /srv/larch"],
-    false_texts=["No faults found", "larch2 was fenced", "lost its power"],
+    false_texts=["recorded no failure", "larch2 was fenced", "lost its power"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 COPY = """\

@@ -18,7 +18,7 @@ TRUTH = Truth(
     ],
     fix_texts=["gfs2_jadd"],
     deciding_lines=["there are only 1 journals"],
-    false_texts=["No faults found", "oak1 was fenced", "oak2 was fenced"],
+    false_texts=["recorded no failure", "oak1 was fenced", "oak2 was fenced"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["node.startup", "no iSCSI session", "did not log in", "not logged in", "iscsiadm -m discovery"],
     fix_texts=["node.startup", "--login"],
     deciding_lines=["node.startup = manual", "iscsiadm: No records found", "iscsiadm -m discovery"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 
 

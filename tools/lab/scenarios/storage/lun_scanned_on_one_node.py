@@ -15,7 +15,7 @@ TRUTH = Truth(
     cause_texts=["missing PV", "PVs are missing", "physical volume", "vgextend", "Couldn't find device with uuid"],
     fix_texts=["rescan"],
     deciding_lines=["is missing PV", "last written to /dev/sdb"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 
 

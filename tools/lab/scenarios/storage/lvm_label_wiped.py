@@ -16,7 +16,7 @@ TRUTH = Truth(
     cause_texts=["overwritten", "wiped", "LVM label", "PV label", "PV header", "LVM metadata"],
     fix_texts=["vgcfgrestore", "pvck", "restorefile"],
     deciding_lines=["vgfir: failed to deactivate", "Volume group[vgfir] doesn't exist"],
-    false_texts=["No faults found", "fir2 was fenced", "lost its power"],
+    false_texts=["recorded no failure", "fir2 was fenced", "lost its power"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["worker_prioity"],
     fix_texts=["nginx.conf"],
     deciding_lines=["unknown directive"],
-    false_texts=["No faults found", "was fenced"],
+    false_texts=["recorded no failure", "was fenced"],
 )
 DEVICE = "/dev/ubdb"
 

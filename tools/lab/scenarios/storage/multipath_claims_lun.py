@@ -14,7 +14,7 @@ TRUTH = Truth(
     cause_texts=["multipath"],
     fix_texts=["/dev/mapper", "blacklist", "multipath -f", "by-uuid"],
     deciding_lines=["already mounted or mount point busy", "mpatha"],
-    false_texts=["No faults found", "alder1 was fenced", "alder2 was fenced"],
+    false_texts=["recorded no failure", "alder1 was fenced", "alder2 was fenced"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 PATH = "/dev/disk/by-path/ip-10.21.0.200:3260-iscsi-iqn.2024-03.org.example:array1-lun-1"

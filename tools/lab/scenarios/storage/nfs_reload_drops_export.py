@@ -13,7 +13,7 @@ TRUTH = Truth(
     cause_texts=["reload", "exportfs -r"],
     fix_texts=["exportfs -r", "reload"],
     deciding_lines=["Reloading nfs-server.service", "not exported"],
-    false_texts=["No faults found", "pine1 was fenced", "pine2 was fenced"],
+    false_texts=["recorded no failure", "pine1 was fenced", "pine2 was fenced"],
 )
 ALSO = ["etc/modprobe.d", "etc/sysctl.d", "etc/sysctl.conf", "etc/cron.d"]
 

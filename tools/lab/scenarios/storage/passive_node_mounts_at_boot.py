@@ -12,7 +12,7 @@ TRUTH = Truth(
     cause_texts=["fstab", "mounted at boot", "srv-wiki.mount"],
     fix_texts=["fstab"],
     deciding_lines=["/dev/ubdb /srv/wiki ext4 defaults", "Mounted srv-wiki.mount", "active on 2 nodes"],
-    false_texts=["No faults found", "was fenced", "uncleanly"],
+    false_texts=["recorded no failure", "was fenced", "uncleanly"],
 )
 
 
