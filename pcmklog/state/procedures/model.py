@@ -92,6 +92,7 @@ class Misstep(NamedTuple):
     trigger: WorkStep | None = None
     is_open: bool = True
     targets: tuple[str, ...] = ()  # the nodes to which something has to be copied
+    change: WorkStep | None = None  # the logged step that went wrong, if a later one put it into effect
 
 
 class Work(NamedTuple):

@@ -93,7 +93,7 @@ def test_a_step_that_runs_pcmklog_is_left_out():
     [
         ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "| cache-c | User ops ran sh -c"),
         ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 | lb-3 |"),
-        ("procedures/renamed-while-running.tar.xz", "resource shop-vip added"),
+        ("procedures/renamed-while-running.tar.xz", "pcs cluster cib-push"),
     ],
 )
 def test_the_timeline_has_the_event_of_the_cause_once(sample, event):

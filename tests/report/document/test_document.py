@@ -24,7 +24,12 @@ LATE_DATABASE = SAMPLES / "ordering/late-database.tar.xz"
 FENCED = SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz"
 PLUGIN = SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"
 TRIO = SAMPLES / "trials/trio/trio-logs.tar.xz"
-SHORT_ANSWERS = ["Cause", "Impact", "State at the end of the logs", "Still at risk"]
+IMPACT_AND_STATE = ["Impact", "State at the end of the logs"]
+SHORT_ANSWERS = {
+    LATE_DATABASE: ["Cause", *IMPACT_AND_STATE],
+    FENCED: ["What happened", *IMPACT_AND_STATE, "Still at risk"],
+    PLUGIN: ["Cause", *IMPACT_AND_STATE, "Still at risk"],
+}
 HOSTILE = "a`b|c *d* <b>e</b> [f](g) \x1b[31m @h"
 
 
@@ -110,8 +115,8 @@ def test_colour_replaces_the_backticks():
 
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
 def test_a_post_mortem_has_the_sections_in_order(bundle):
-    headings = [heading.partition(" (")[0] for heading in build(bundle)]
-    expected = [*SHORT_ANSWERS, "Timeline", "Evidence", "What to do"]
+    headings = [heading.partition(" (")[0] for heading in build(bundle) if heading != "Comparisons"]
+    expected = [*SHORT_ANSWERS[bundle], "Timeline", "Evidence", "What to do"]
     assert headings[: len(expected)] == expected
 
 
@@ -165,7 +170,8 @@ def test_the_first_screen_has_the_short_answers_and_the_last_repeats_the_title(b
     report = sample_report(bundle)
     with use_report_zone(report):
         lines = summary.render(report, width=120).splitlines()
-    assert [re.split(r":| \(", line)[0] for line in lines[3:20] if line[:1].strip()][:4] == SHORT_ANSWERS
+    labels = [re.split(r":| \(", line)[0] for line in lines[3:20] if line[:1].strip()]
+    assert labels[: len(SHORT_ANSWERS[bundle])] == SHORT_ANSWERS[bundle]
     assert lines[-1] == f"Result: {lines[0]}"
 
 
@@ -192,7 +198,7 @@ def test_a_report_without_narratives_shows_the_title_of_its_finding_the_outage_a
 def test_a_listed_line_has_its_own_time(stamp, time, keeps_header):
     report = {"bundle": {"span": ["2026-11-22T09:00:00Z", "2026-11-22T11:00:00Z"]}, "postmortem": {}}
     line = {"file": "n1/messages", "line": 1, "text": f"{stamp} n1 shop[7]: Stopping", "at": "2026-11-22T10:00:05.950Z"}
-    assert Writer(report, "engineer").list_line(line)[1:] == (time, line["text"] if keeps_header else "shop: Stopping")
+    assert Writer(report, "engineer").list_line(line)[1:3] == (time, line["text"] if keeps_header else "shop: Stopping")
 
 
 @pytest.mark.parametrize(

@@ -63,7 +63,7 @@ def test_headline_and_impact_have_the_same_downtime():
 
 
 def test_the_customer_learns_why_a_node_was_fenced():
-    assert "to prevent them from running twice" in render(sample_report(KILLED), "postmortem")
+    assert "because it could not confirm that the resources" in render(sample_report(KILLED), "postmortem")
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from operator import attrgetter
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
 from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.catalogue import Remedy, Wording, get_entry
@@ -58,7 +58,8 @@ def _make_link(store: Store, work: Work, misstep: Misstep) -> Link:
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
     remedies = () if get_entry(misstep.kind).keeps_advice else tuple(list_misstep_remedies(store, misstep))
-    return Link((cause, *_cite_trigger(misstep.trigger)), remedies=remedies)
+    acts = (*_cite_step(misstep.change, "before"), *_cite_step(misstep.trigger, "trigger"))
+    return Link((cause, *acts), remedies=remedies)
 
 
 def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None) -> bool:
@@ -73,8 +74,8 @@ def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None
     return is_in_time and is_own and fault.code.startswith(tuple(entry.leads_to))
 
 
-def _cite_trigger(step: WorkStep | None) -> Iterator[AnyClaim]:
+def _cite_step(step: WorkStep | None, role: Role) -> Iterator[AnyClaim]:
     if step and step.command:
-        yield cite_activity(step.command, "trigger", "inferred")
+        yield cite_activity(step.command, role, "inferred")
     elif step:
-        yield HostRecorded(role="trigger", text=describe_step(step), **cite("inferred", step.proof, step.ts))
+        yield HostRecorded(role=role, text=describe_step(step), **cite("inferred", step.proof, step.ts))

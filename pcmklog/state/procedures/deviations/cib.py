@@ -125,4 +125,5 @@ def find_running_rename(inspection: Inspection) -> Iterator[Misstep]:
         ends = (make_end_of_maintenance(inspection, step) for step in inspection.work.select("maintenance"))
         values = {"old": rename.old, "new": rename.new, "resource": rename.new}
         trigger = next(filter(None, ends), rename)
-        yield Misstep("renamed-running", stop.ts, stop.id, values, (rename.old, rename.new), trigger, is_open=False)
+        about, change = (rename.old, rename.new), None if trigger is rename else rename
+        yield Misstep("renamed-running", stop.ts, stop.id, values, about, trigger, is_open=False, change=change)
