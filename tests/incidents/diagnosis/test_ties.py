@@ -118,14 +118,19 @@ def test_the_process_of_a_unit_may_have_another_name(tmp_path, earlier, role):
 )
 def test_the_log_of_a_service_is_tied_to_its_agent(tmp_path, agent, path):
     logs = {path: "2026-11-02 10:33:22.417 UTC [9] PANIC:  no valid checkpoint record\n"}
-    (cause,) = said(report_on(tmp_path, *start(2000, "error"), agent=agent, logs=logs), "cause")
-    assert cause.endswith(": no valid checkpoint record")
+    (row,) = list_last_lines(report_on(tmp_path, *start(2000, "error"), agent=agent, logs=logs))
+    assert row["line"]["text"].endswith(" no valid checkpoint record")
+
+
+def list_last_lines(report):
+    return report["postmortem"]["incidents"][0]["narrative"]["comparisons"]["last_lines"]
 
 
 def test_what_a_service_logs_only_in_its_failed_start_is_a_clue_in_any_language(tmp_path):
     usual, new = "widgetd[7]: käynnistetään versio 4", "widgetd[7]: lisenssi on vanhentunut"
     report = report_on(tmp_path, *start(100, "ok", usual), *start(2000, "error", usual, new, usual))
-    assert (said(report, "cause"), said(report, "clue")) == ([], ["widgetd: lisenssi on vanhentunut"])
+    assert said(report, "cause") == []
+    assert [row["line"]["text"].endswith(new) for row in list_last_lines(report) if row["is_new"]] == [True]
 
 
 @pytest.fixture
