@@ -76,7 +76,7 @@ def report(tmp_path_factory):
     failed = (
         "widgetd[700]: Widget version=7.0.15, pid=700",
         f"widgetd[700]: {WARNING}",
-        "widgetd[700]: Can't handle format 12 with password=hunter2xyz",
+        "widgetd[700]: Cannot handle format 12 with password=hunter2xyz",
     )
     return report_of(
         tmp_path_factory.mktemp("bundle"),
@@ -90,6 +90,7 @@ def report(tmp_path_factory):
 def test_a_message_of_unknown_meaning_is_no_cause_and_leads_to_no_step(report):
     incident = report["postmortem"]["incidents"][0]
     assert not incident["narrative"]["is_established"]
+    assert "log file" not in str(incident["actions"])
     assert "example.com" not in str([incident["cause"], incident["actions"], incident["narrative"]["cause_sentences"]])
 
 

@@ -57,10 +57,10 @@ def _may_matter(lead: Lead, comparison: Comparison) -> bool:
         return _may_cib_change_matter(subject, comparison, has_strong_link=change.strength == "strong")
     if isinstance(subject, UnitsChanged) and subject.action == "failed" and lead.relations:
         return lead.relations[0].kind != "failed"  # that is the failure itself
-    if change.link.kind != "none":
+    if change.is_linked:
         return True
     is_over = isinstance(subject, JobRun) and subject.ended is not None and subject.ended < comparison.at - AFTER_S
-    return not (is_over or lead.is_routine)
+    return not is_over and (change.link.kind != "none" or not lead.is_routine)
 
 
 def _may_cib_change_matter(update: Change, comparison: Comparison, *, has_strong_link: bool) -> bool:

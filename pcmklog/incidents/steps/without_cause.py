@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.incidents.comparisons.last_lines import has_logged_error
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
@@ -92,6 +93,8 @@ def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
         return render_step(store, finding, get_step("collect-kernel-log"), values) if is_service_end(finding) else None
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
     values["logs"] = " or ".join(list_service_logs(subject.software, cib.resources.get(name) if cib else None))
+    if not values["logs"] and has_logged_error(store, subject):
+        return None  # the program evidently writes to the system log
     return render_step(store, finding, get_step("ask-for-named-log" if values["logs"] else "ask-for-log"), values)
 
 

@@ -144,7 +144,9 @@ def conclude_change(rated: Rated) -> RankedChange:
 
 def list_linked_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
     """Return the most relevant changes within the scope that share an object or a subsystem with the failure."""
-    return _rank(candidates, linker, scope)[:MAX_LINKED]
+    ranked = _rank(candidates, linker, scope)
+    # Routine, such as a scheduled job, touches some subsystem all the time.
+    return [one for one in ranked if one.change.is_linked or not one.candidate.needs_link][:MAX_LINKED]
 
 
 def rank_all_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
