@@ -24,6 +24,8 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.store import Store
 
+STACK = ("pacemaker", "corosync")
+
 
 def compare_failure(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
@@ -46,7 +48,12 @@ def compare_failure(
     ranked = [lead for lead in ranked if lead.proof not in cited]
     if not is_open:
         changes = select_changes(_select_linked(ranked), comparison, triggers)
-        return replace(comparison, changes=changes) if changes or comparison.errors else None
+        is_startup = failed is not None and failed.kind == "startup"
+        is_only_refusal = is_startup and all(isinstance(claim, Found) for claim in report.select_graded("cause"))
+        # A daemon's reason for refusing to start, such as an unknown address, may have held only during the boot.
+        units = list_starting_units(store, failed, STACK) if is_only_refusal and failed else []
+        comparison = replace(comparison, changes=changes, starting_units=tuple(units))
+        return comparison if changes or units or comparison.errors else None
     comparison = _add_last_lines(store, comparison, report, leads)
     comparison = replace(comparison, changes=select_changes(ranked, comparison, triggers))
     differences, new_lines = select_differences(leads, comparison), select_new_lines(leads, comparison, cited)
@@ -112,7 +119,7 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
     subject = _find_subject(store, report, failed) if failed else None
     if failed and subject:
         comparison = compare_runs(store, comparison, subject, leads.relations)
-        own_names = (subject.agent_name.removesuffix(".service"), "pacemaker", "corosync")
+        own_names = (subject.agent_name.removesuffix(".service"), *STACK)
         return replace(comparison, starting_units=tuple(list_starting_units(store, failed, own_names)))
     # A node that was cut off or fenced went on logging after the failure, so its last lines say nothing about it.
     ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))

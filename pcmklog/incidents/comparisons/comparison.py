@@ -32,11 +32,11 @@ class OtherVersion(NamedTuple):
 
 
 class StartingUnit(NamedTuple):
-    """A unit that systemd was still starting at the failure.  `finished` is None if no line shows its end."""
+    """A unit that systemd was still starting at the failure.  A time is None if no line shows it."""
 
     name: str
     node: str
-    began: float
+    began: float | None
     finished: float | None
     proof: Line
 

@@ -9,9 +9,8 @@ from pcmklog.incidents.comparisons.new import BOOT_MARKS
 from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
 from pcmklog.incidents.failures.concern import RELAYED_TASK, Concern
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, is_of_cluster
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, find_beginning
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning
 from pcmklog.incidents.failures.tied_lines import is_fatal, read_tied_lines, reports_trouble
-from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
@@ -38,15 +37,6 @@ class ComparedLine(NamedTuple):
 
     line: LogLine
     is_new: bool = False
-
-
-def read_resource_lines(store: Store, resource: str, node: str, since: float, until: float) -> list[LogLine]:
-    """Return what the program, the agent and the unit of a resource logged on a node in a time range.
-
-    The resource need not have failed.  Pass the result to `select_last_lines` to get the few lines that are shown.
-    """
-    subject = describe_subject(store, Finding(node, "", until, resources=(resource,), operation="monitor"))
-    return read_run(store, subject, node, since, until) if subject else []
 
 
 def read_run(store: Store, subject: Subject, node: str, since: float, until: float) -> list[LogLine]:

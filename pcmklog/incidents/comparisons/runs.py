@@ -127,13 +127,24 @@ def _make_version(name: str, failed: str, good: str) -> OtherVersion:
 def list_starting_units(store: Store, failed: Failed, own_names: Sequence[str]) -> list[StartingUnit]:
     """Return the units that systemd had begun to start before a failure, and had not finished starting."""
     since, until = failed.at - UNIT_START_S, failed.at + UNIT_START_S
+    is_after_boot = False
     for boot in list_boot_spans(store, failed.node):
         if boot.began <= failed.at:
+            is_after_boot = boot.began > since
             since = max(since, boot.began - ROUNDING_S)
         else:
             until = min(until, boot.began)
     steps = [step for step in read_unit_changes(store, failed.node, since, until) if not _is_own(step, own_names)]
-    return [*_pair_unit_steps(steps, failed.at)][:MAX_UNITS]
+    late = _find_late_ends(steps, failed.at) if is_after_boot else ()
+    return [*_pair_unit_steps(steps, failed.at), *late][:MAX_UNITS]
+
+
+def _find_late_ends(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
+    """Yield the units whose first line is the end of their start.  They began before the logger of that boot did."""
+    first = {step.name: step for step in reversed(steps)}
+    for step in steps:
+        if step is first[step.name] and step.action == "finished" and step.ts > at:
+            yield StartingUnit(step.name, step.node, None, step.ts, step.proof)
 
 
 def _is_own(step: UnitChange, own_names: Sequence[str]) -> bool:

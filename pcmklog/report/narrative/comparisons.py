@@ -115,6 +115,10 @@ def _pair_versions(version: OtherVersion) -> ComparedValue:
 
 
 def _describe_unit(report: IncidentReport, unit: StartingUnit) -> Prose:
+    if unit.began is None:
+        template = "After the boot of `<node>`, `<unit>` did not finish starting until <ended>"
+        end = say(template, unit=unit.name, node=unit.node, ended=clock(unit.finished))
+        return add_citation(end, report.read_line(unit.proof))
     state = say("`<unit>` was still starting on `<node>` at the time of the failure", unit=unit.name, node=unit.node)
     if unit.finished is None:
         times = say("Its start began at <began>", began=clock(unit.began))

@@ -30,6 +30,11 @@ def test_the_order_of_events_alone_blames_no_unit(name, unit):
     assert not any(unit in statement["text"] for statement in incident["diagnosis"]["statements"])
 
 
+def test_a_unit_that_finished_after_a_failed_start_at_boot_is_shown_although_its_beginning_was_not_logged():
+    (incident,) = sample_report(SAMPLES / "late-address.tar.xz")["postmortem"]["incidents"]
+    assert "cluster-link.service" in str(incident["narrative"]["comparisons"]["differences"])
+
+
 @pytest.mark.parametrize("name", ["healthy-by-luck", "healthy-common-reboots"])
 def test_orderly_reboots_give_no_warning(name):
     findings = sample_report(SAMPLES / f"{name}.tar.xz")["findings"]
