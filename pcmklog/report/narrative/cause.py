@@ -122,7 +122,7 @@ def _list_chain(case: IncidentContext) -> list[Prose]:
     if result:  # an earlier failure has only exposed the fault
         before += (sentence for sentence in course if -inf < sentence.at < result.at - 1)
         course = [sentence for sentence in course if sentence not in before]
-    elif isinstance(main, CHANGES):  # the mechanism refers to the change, so nothing may stand between them
+    elif isinstance(main, (*CHANGES, observed.Found)):  # what came later may not separate a cause from its mechanism
         course += (sentence for sentence in before if sentence.at > coalesce(main.at, inf))
         before = [sentence for sentence in before if sentence not in course]
 

@@ -71,7 +71,8 @@ def describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
     causes = {claim.evidence for claim in case.report.cause}
     commands = (one for one in case.report.first_triggers if isinstance(one, observed.CommandRun) and one.at)
     for trigger in [command for command in commands if command.evidence not in causes][-1:]:
-        if case.main_outages:
+        is_cited_by_failure = not set(trigger.evidence).isdisjoint(case.first_failure.evidence)
+        if case.main_outages or is_cited_by_failure:
             sentence = word_claim(trigger)
             checked = settle(case, Statement(sentence, list_quotations(sentence, trigger.evidence)))
             yield DatedSentence(trigger.at or -inf, checked)

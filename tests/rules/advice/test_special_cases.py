@@ -35,7 +35,7 @@ def read_state(name):
     with closing(examine([find_sample(name)], jobs=1).store) as store:
         state = read_final_state(store)
         places, work = dict(state.find_places()), dict(state.find_manual_work())
-    state = replace(state, find_manual_work=lambda: work)
+    state = replace(state, find_manual_work=lambda: work, is_fence_device=lambda _resource: False)
     environment = replace(state.environment, forecast=None, has_log=None, cluster=None)
     return replace(state, environment=environment, find_environment=None, list_strays=tuple, find_places=lambda: places)
 
