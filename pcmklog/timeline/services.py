@@ -74,6 +74,8 @@ def _find_move(store: Store, outage: Outage, moves: TimeIndex) -> Row | None:
     first = outage.members[0]
     if outage.sign not in ("operation", "slow stop") or first.cause == "node lost":
         return None
+    if outage.reason == "stop" and outage.ended is not None:  # the cluster gave up the move, and started it later
+        return None
     requested = date_by_request(outage).began
     planned = moves.last(first.resource, requested + 1)
     is_move = planned is not None and (planned.move.action, planned.move.source) == ("move", outage.source)

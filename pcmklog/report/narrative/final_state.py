@@ -385,4 +385,4 @@ def _list_remarks(store: Store, nodes: Sequence[NodeEndState]) -> Iterator[Prose
     if unseen := [service.name for service in list_down_services(store) if service.fate == "unseen"]:
         yield say("<names> stopped, and the logs do not show a later start", names=list_names(unseen, MAX_NAMES))
     if joining := [claim.name for claim in nodes if claim.may_be_joining]:
-        yield say("The logs end seconds after the boot of `<nodes>`, possibly before it could rejoin", nodes=joining)
+        yield say("The logs end seconds after the boot of `<nodes>`", nodes=joining)

@@ -263,7 +263,10 @@ def _qualify_outage(claim: ServiceDown) -> Iterator[Prose]:
 
 def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
     """Return the sentences on a service that was down several times."""
-    rows = sorted((claim.outage for claim in claims), key=lambda row: row.began)
+    own = claims[0].outage  # a resource is also down during the outages of its group
+    members = (row for claim in case.main_outages if claim not in claims for row in claim.outage.members)
+    shared = (row for row in members if (row.resource, row.role) == (own.resource, own.role))
+    rows = sorted((*(claim.outage for claim in claims), *shared), key=lambda row: row.began)
     last = rows[-1]
     template = f"<subject> {name_condition(claims[0])} {times(len(rows))}<day>"
     total = spell_total(rows)
@@ -279,7 +282,7 @@ def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dati
         else:
             template += ", and the logs do not show a recovery"
     values = {"began": clock(rows[0].began), "ended": clock(last.ended), "last": spell_begin(last), "total": total}
-    return say(template, values, subject=name_services(rows), day=dating.day, zone=dating.zone)
+    return say(template, values, subject=name_services([own]), day=dating.day, zone=dating.zone)
 
 
 def name_nodes_out(case: IncidentContext) -> list[str]:

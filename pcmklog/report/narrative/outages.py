@@ -213,7 +213,7 @@ def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None, 
     """Return why a service was stopped or moved in an orderly way, or several services with the same course."""
     subject, was = ("The services", "were") if is_plural else ("The service", "was")
     values = {"source": row.source, "node": row.destination or ""}
-    is_move = row.destination not in (None, row.source)
+    is_move = row.reason != "stop" and row.destination not in (None, row.source)
     if row.cause == "removed" or row.is_removed:
         return [f"{subject} {was} removed from the configuration."]
     if find_shutdown(store, row.source, row.began):

@@ -18,7 +18,7 @@ from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing
 from pcmklog.report.narrative.claims import list_names, word_because
-from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
+from pcmklog.report.narrative.context import FENCING_RULES, SAME_EVENT_S, IncidentContext
 from pcmklog.report.narrative.impact import name_condition, name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
@@ -113,12 +113,22 @@ def _name_failure(
     """Return the conjunction and the first failure.  Pasted lines can show its order, but not that it was the cause."""
     event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
     if not case.is_copied:
-        return "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+        word = _choose_conjunction(case, failure) if _is_linked(case, failure) and not is_obstacle else "after"
+        return word, TitlePart(event, (failure,))
     times = [coalesce(get_time_of_effect(finding), -inf) for finding in effect.findings]
     is_earlier = all(coalesce(get_time_of_effect(failure), inf) <= at for at in times)
     if is_earlier and findings.word_lesson(failure, "event"):
         return "after", TitlePart(event, (failure,))
     return "", NOTHING
+
+
+def _choose_conjunction(case: IncidentContext, failure: Finding) -> str:
+    """Return "because" for a fault, or for a start or stop that failed.  Any other symptom only has a place in time."""
+    if not is_symptom(failure) or failure.code in load_graph().failed_operations:
+        return "because"
+    rows, at = [claim.outage for claim in case.main_outages], coalesce(case.date_finding(failure), -inf)
+    is_during = rows and all(row.ended and row.latest + SAME_EVENT_S < at <= row.ended for row in rows)
+    return "when" if is_during else "after"
 
 
 def _date_change(case: IncidentContext) -> float | None:
@@ -309,9 +319,6 @@ def _is_linked(case: IncidentContext, failure: Finding) -> bool:
     """Return whether a failure is known to have led to the harm, and did not just happen around it."""
     if has_several_harms(case.report):
         return False
-    is_of_shutdown = case.report.headline.finding.code in load_graph().hung_shutdowns
-    if is_of_shutdown and failure.operation == "monitor" and not (case.main_outages or case.fenced):
-        return False  # a shutdown waits for stops, so only the time links it to a health check
     if not case.main_outages or case.fenced or not failure.operation:
         return True
     return any(failure in list_failures(case, [claim]) for claim in case.main_outages[:MAX_SEARCHED])

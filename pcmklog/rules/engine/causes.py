@@ -115,6 +115,7 @@ class Graph(NamedTuple):
     fatal_stops: tuple[str, ...]
     of_stops: tuple[str, ...]
     hung_shutdowns: tuple[str, ...]
+    failed_operations: tuple[str, ...]
     late_starts: tuple[str, ...]
     respawns: tuple[str, ...]
     left_running: tuple[str, ...]

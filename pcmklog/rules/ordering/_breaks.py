@@ -114,6 +114,9 @@ def _index_losses(store: Store) -> TimeIndex:
 def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     """Return a break that is dated by the last line of the cluster's daemons with the time when the node went down."""
     last, back, found = found.at, coalesce(found.back, inf), found._replace(last=found.at)
+    fencing = _index_fencings(store).first(found.node, last, min(last + SAME_MOMENT_S, back))
+    if fencing and found.node in find_remote_nodes(store):  # it was running until it was fenced
+        return found._replace(at=fencing.ts, when=f"at {clock(fencing.ts)}, when it was fenced")
     row = _index_losses(store).first(found.node, last - NEAR, back + NEAR)
     loss = row.loss if row else None
     onset = loss.onset if loss else None
