@@ -98,11 +98,14 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
 
 
 def _find_routine_failures(store: Store, routine: Routine) -> Iterator[int]:
-    """Yield the failed starts of the units that keep failing on some node, and have no tie to the cluster."""
+    """Yield the failed starts of the units that have no tie to the cluster.
+
+    If the cluster had a fault, such a unit may still have played a part, unless it keeps failing on some node.
+    """
     rows = store.rows(FAILED_UNITS)
-    recurring = {row.name for row in rows if routine.is_recurring(row.times).is_yes}
-    if recurring and not is_excerpt(store):
-        unrelated = {name for name in recurring if not _is_tied_to_cluster(store, name)}
+    names = {row.name for row in rows if not routine.faults or routine.is_recurring(row.times).is_yes}
+    if names and not is_excerpt(store):
+        unrelated = {name for name in names if not _is_tied_to_cluster(store, name)}
         yield from (event for row in rows if row.name in unrelated for event in row.ids)
 
 

@@ -10,7 +10,7 @@ from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.comparisons.collect import Leads, find_leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.focus import Focus
-from pcmklog.incidents.comparisons.last_lines import list_lines_of_lost_node
+from pcmklog.incidents.comparisons.last_lines import list_lines_of_cut_off_node, list_lines_of_lost_node
 from pcmklog.incidents.comparisons.lead import LastLine, Lead, UnitsChanged
 from pcmklog.incidents.comparisons.runs import compare_runs, list_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
@@ -125,6 +125,10 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
     ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))
     if last := next((line for line in ends if line.ts <= comparison.at + AFTER_S), None):
         return replace(comparison, writer="node", last_lines=tuple(list_lines_of_lost_node(store, last)))
+    fenced = next((absence.node for absence in report.incident.absences if absence.fenced), None)
+    if fenced and failed and failed.kind != "operation":
+        lines = list_lines_of_cut_off_node(store, fenced, comparison.at)
+        return replace(comparison, writer="fenced node", last_lines=tuple(lines))
     return comparison
 
 

@@ -45,14 +45,15 @@ class StartingUnit(NamedTuple):
 class Comparison:
     """What the failing program said, and what differs from the last time that it worked.
 
-    The `last_lines` are those of a failed `operation`, of a `daemon`, or of a `node` that was then lost.
+    The `last_lines` are those of a failed `operation`, of a `daemon`, of a `node` that was then lost, or of the other
+    programs on a `fenced node` that was only cut off.
     `changes`, `differences` and `new_lines` are the first entries of the lists of `pcmklog evidence`.
     """
 
     at: float  # of the failure
     failed: Failed | None = None
     success: LastSuccess | None = None
-    writer: Literal["operation", "daemon", "node"] = "operation"
+    writer: Literal["operation", "daemon", "node", "fenced node"] = "operation"
     last_lines: tuple[ComparedLine, ...] = ()
     good_run: GoodRun | None = None
     is_marked: bool = False  # the good run has lines, so a last line without a mark is known to be usual

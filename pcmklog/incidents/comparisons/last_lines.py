@@ -86,6 +86,13 @@ def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
     return [ComparedLine(line) for line in (*errors, *lines[-MAX_FINAL_LINES:])][-MAX_LAST_LINES:]
 
 
+def list_lines_of_cut_off_node(store: Store, node: str, at: float) -> list[ComparedLine]:
+    """Return what programs other than the cluster and systemd logged on a node around the loss of contact."""
+    lines = read_lines(store, node, at - LAST_MOMENTS_S, at + AFTER_S)
+    others = [line for line in lines if line.node and not (is_of_cluster(line) or is_kind(line.program, "supervisors"))]
+    return select_last_lines(others)
+
+
 def _select_own(tied: Iterable[tuple[LogLine, Tie]]) -> list[LogLine]:
     """Return the lines of the program and its agent, and what systemd or the kernel logged about the program."""
     return [line for line, tie in tied if tie is not Tie.NAME or _is_of_supervisor(line)]

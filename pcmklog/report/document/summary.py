@@ -138,6 +138,7 @@ def _write_without_incident(writer: Writer) -> Iterator[Block]:
     yield from background.write_notes(writer, headings.FINDINGS, _select_notes(writer, review.select_findings(writer)))
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []))
+    yield from () if no_incident.needs_no_action(writer) else proof.write_changes_before_outage(writer)
     yield from proof.write_case_evidence(writer)
     yield from background.write_responses(writer)
     general_step = suggest_evidence(writer.report)  # the last line of the summary says the same

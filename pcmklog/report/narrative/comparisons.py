@@ -64,8 +64,10 @@ def _introduce_lines(comparison: Comparison) -> Prose:
     failed, run = comparison.failed, comparison.good_run
     if not comparison.last_lines:
         return []
+    node = comparison.last_lines[-1].line.node or NOBODY
+    if comparison.writer == "fenced node":
+        return say("These are the messages of other programs on `<node>` around the first failure", node=node)
     if comparison.writer == "node" or failed is None:
-        node = comparison.last_lines[-1].line.node or NOBODY
         return say("These are the last messages that `<node>` logged before it was lost", node=node)
     if comparison.writer == "daemon":
         opening = say("These are the last messages of the failed daemon on `<node>`", node=failed.node)

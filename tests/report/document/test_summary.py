@@ -74,3 +74,10 @@ def test_a_finding_of_a_users_rule_is_shown_with_its_title_and_advice_although_i
     report["rules"]["SIT001"] = {"name": "licence", "what": "", "why": "", "remedy": "", "origin": "user"}
     assert "The licence has expired. [f9 SIT001] Renew the licence." in fold(summarize(report))
     assert "Findings of your own rules" not in summarize(sample_report(LATE_DATABASE))
+
+
+def test_an_interruption_after_a_bare_change_shows_that_change_and_is_no_all_clear():
+    report = sample_report(SAMPLES / "lab/healthy/drbd_nfs_2_move/files-logs.tar.xz")
+    printed = summarize(report)
+    assert "cli-prefer-files" in printed.partition("Last changes before the interruption")[2]
+    assert "nothing has to be done" not in printed

@@ -110,11 +110,21 @@ def needs_no_action(writer: Writer) -> bool:
         return False
     if _list_manual_restarts(writer):  # the operator may have seen a failure that no log shows
         return False
+    if _follows_bare_change(writer):
+        return False
     narrative = postmortem["narrative"]
     has_unrequested_events = bool(postmortem.get("other_events")) and not narrative["title"]
     lacks_files = any(row["kind"] != "clock" for row in facts.get_rows(report, "lacks"))
     has_gaps = lacks_files or bool(background.select_unusual_limits(writer))
     return not (narrative["risks"] or has_unrequested_events or has_gaps or _has_open_work(writer))
+
+
+def _follows_bare_change(writer: Writer) -> bool:
+    """Return whether an outage followed a change of the CIB, with no command that shows that a stop was intended."""
+    events = writer.postmortem.get("other_events", ())
+    changes = {facts.format_location(one["line"]) for one in events if one["line"] and one.get("kind") == "cib-changed"}
+    stops = (entry for entry in writer.postmortem["planned"] if not entry.get("is_of_work"))
+    return any(facts.format_location(line) in changes for entry in stops for line in entry["lines"])
 
 
 def list_actions(writer: Writer) -> list[str]:

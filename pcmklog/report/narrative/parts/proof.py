@@ -22,6 +22,8 @@ from pcmklog.report.notes import authored
 
 UNPROVEN = ("This may be the cause, but it is not proven:", "These may be causes, but none of them is proven:")
 UNLINKED = "It is not known whether the following is related to the incident:"
+CHANGES_BEFORE_OUTAGE = "Last changes before the interruption"
+MAX_CHANGES = 4
 OTHER_FENCINGS = "Other fencing operations"
 
 
@@ -39,6 +41,20 @@ def write_other_events(writer: Writer) -> list[Block]:
     if writer.postmortem["incidents"]:
         return _write_events(writer, OTHER_FENCINGS, events)
     return _write_events(writer, headings.TIMELINE, [*events, *writer.noted.get("events", ())])
+
+
+def write_changes_before_outage(writer: Writer) -> list[Block]:
+    """Return the last commands and changes before the latest outage, unless planned work explains all outages."""
+    postmortem = writer.postmortem
+    events = postmortem.get("other_events", [])
+    stops = (entry for entry in (*postmortem["planned"], *postmortem["other_stops"]) if not entry.get("is_of_work"))
+    latest = max((entry["at"] or "" for entry in stops), default="")
+    outages = (place for place, event in enumerate(events) if event.get("kind") == "service-down")
+    place = next((place for place in outages if events[place]["at"] >= latest), None)
+    if not latest or place is None:
+        return []
+    changes = [event for event in events[:place] if event.get("subject") == "administration"][-MAX_CHANGES:]
+    return _write_events(writer, CHANGES_BEFORE_OUTAGE, [*changes, events[place]]) if changes else []
 
 
 def write_other_fencings(writer: Writer) -> list[Block]:
