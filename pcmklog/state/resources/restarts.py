@@ -131,7 +131,7 @@ def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
 
 def _date_start(store: Store, run: Run, unit: str, until: float) -> float:
     """Return when a resource's program was last started.  Earlier lines are those of another process."""
-    confirmed = coalesce(run.since, -inf)
+    confirmed: float = coalesce(run.since, -inf)
     steps = index_unit_steps(store).between([run.node], confirmed - EFFECT_S, until)
     own = sorted((step for step in steps if step.unit == unit), key=attrgetter("ts", "id"))
     if not own or own[-1].kind != "unit.started":
