@@ -82,7 +82,7 @@ def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
     text = read("trio9102", 14)
     assert "doha.corp.example doha kyiv lima'" in text
     assert "was not found: doha went down" in cut(text, "Not established")
-    assert "Find out why doha stopped responding" in text
+    assert "Find out why doha stopped responding" not in text
     assert "Node doha went down uncleanly" in read("trio9102", 14, view="text")
 
 
@@ -206,7 +206,8 @@ def test_the_removed_address_of_a_service_does_not_explain_a_partition(read):
     text = read("pair9121", 11)
     assert "was not found: a network link of prd7b and prd7a failed" in cut(text, "Not established")
     assert "because" not in text.partition("Cluster trial9121")[0]
-    assert text.index("what took the link down") < text.index("Start the cluster on prd7b")
+    assert "what took the link down" not in text
+    assert "Start the cluster on prd7b" in text
 
 
 def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):

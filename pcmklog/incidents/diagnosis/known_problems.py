@@ -55,7 +55,8 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     ranked = sorted((one for one in matches if one in fitting), key=lambda one: (not one.confirmation, find_place(one)))
     rivals = [one for one in ranked if not {*one.records}.isdisjoint(ranked[0].records)]
     chosen = rivals[: 1 if rivals and rivals[0].confirmation else MAX_CANDIDATES]
-    remedies = (_advise(root, one, has_rivals=len(chosen) > 1) for one in chosen)
+    advised = chosen if is_short_input(case.store) else chosen[:1]
+    remedies = (_advise(root, one, has_rivals=len(chosen) > 1) for one in advised)
     return Link((*map(_claim, chosen), *_list_versions(case, chosen)), remedies=tuple(remedies))
 
 

@@ -32,6 +32,7 @@ from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import (
     PRESENT_STATE,
     advise_without_cause,
+    is_inquiry,
 )
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
@@ -76,15 +77,28 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
     is_answered = bool(chosen) or any(remedy.needs_no_step for remedy in remedies)
     if is_answered and not all(remedy.is_addition for remedy in diagnosis.remedies):
         settled.add(CAUSE)
-    for action, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
+    for offer, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
+        action = _drop_inquiry(store, report, offer)
         goals = {goal.name for other in chosen for goal in other.step.goals}
+        started = list_started(chosen)
         rules_steps = [other.step for other in chosen if other.fault is action.fault]
         is_told = action.fault is not None and find_first_safe_step(action.fault.steps) in rules_steps
-        if about not in settled | goals | list_started(chosen) and not is_told:
+        if (action.step.text or action.step.goals) and not is_told and about not in settled | goals | started:
             origin = (action.fault.code,) if action.fault else ()
             chosen.insert(0 if is_first else len(chosen), action._replace(origin=origin))
     chosen += [*_list_settings_of_new_stack(chosen)]
     return [*chosen, *_list_boot_settings(store, report, [action.step for action in chosen])]
+
+
+def _drop_inquiry(store: Store, report: IncidentReport, action: Action) -> Action:
+    """Return an action without a step that only asks why something happened, which the comparisons answer.
+
+    An excerpt keeps that step, because it contains too little to compare.
+    """
+    step = drop_searches(store, action.fault, action.step) if action.fault else action.step
+    if is_excerpt(store) or not is_inquiry(step, action.fault, is_over=is_restored(store, report)):
+        return action
+    return action._replace(step=AdviceStep("", goals=step.goals))
 
 
 def _offer_main_steps(
@@ -118,18 +132,12 @@ def _choose_rule_step(
     step = advise_without_cause(store, fault, subject, is_over=is_restored(store, report), is_told=is_told)
     step = step if list_safe_steps(fault.steps) else find_first_safe_step(report.root.steps)
     step = advise_after_start(store, report, fault) or step
-    if step and is_restored(store, report) and not is_excerpt(store) and _is_pointless_afterwards(report, fault, step):
+    if step and is_restored(store, report) and not is_excerpt(store) and only_runs(step, PRESENT_STATE):
         return AdviceStep("", goals=step.goals) if step.goals else None
     if step is None or not checks:
         return step
     is_general = step.is_harmless and not step.commands  # the diagnosis says more
     return None if is_general or (is_excerpt(store) and _repeats(fault, step, checks)) else step
-
-
-def _is_pointless_afterwards(report: IncidentReport, fault: Finding, step: AdviceStep) -> bool:
-    """Return whether a rule's step only shows a state that has recovered, or asks why somebody stopped a service."""
-    asks_for_motive = report.grade == "cause" and causes.is_service_end(fault) and _only_asks(step)
-    return asks_for_motive or only_runs(step, PRESENT_STATE)
 
 
 def _offer_first_step(fault: Finding, about: str = "", *, restores: bool = True) -> Iterator[RuleOffer]:
@@ -144,13 +152,15 @@ def _offer_searches(store: Store, report: IncidentReport) -> Iterator[RuleOffer]
         is_first = fault is report.root and not (trigger or is_restored(store, report))  # before a node is started
         step = advise_without_cause(store, fault, describe_subject(store, fault), is_over=not is_first, is_told=False)
         if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
-            yield RuleOffer(Action(drop_searches(store, fault, step)._replace(goals=()), restores=is_first))
+            search = Action(drop_searches(store, fault, step)._replace(goals=()), restores=is_first)
+            if is_excerpt(store) or not is_inquiry(search.step, fault, is_over=True):
+                yield RuleOffer(search)
         elif trigger and fault is trigger.finding and not fault.resources:
             yield from _offer_search_for_loss(store, report, fault)
 
 
 def _offer_search_for_loss(store: Store, report: IncidentReport, fault: Finding) -> Iterator[RuleOffer]:
-    """Yield where to look on the lost nodes of which the bundle has no system log."""
+    """Yield the request for the system logs of the lost nodes, if the bundle lacks them."""
     lost = dict.fromkeys(away.node for away in report.incident.absences if not away.is_planned)
     nodes = [node for node in lost if not has_log(store, fault, "system", node)]
     if nodes and (step := render_step(store, fault, get_step("ask-about-loss"), {"node": listing(nodes)})):

@@ -1,13 +1,14 @@
 """Find out from the history whether somebody has already taken a step, and whether it helped."""
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
+from math import inf
 
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.history.change import Change
+from pcmklog.state.history.change import Change, is_on
 from pcmklog.state.history.changes import ChangeHistory
 from pcmklog.state.history.repairs import find_done
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -45,6 +46,15 @@ def map_vain_cleanups(store: Store, findings: Sequence[Finding]) -> dict[str, fl
             if clears_failure(command.subject, {*list_cleanup_names(store, resource), node}):
                 cleanups[resource] = max(command.ts, cleanups.get(resource, 0.0))
     return cleanups
+
+
+def is_supplied(effects: Iterable[Change], path: str, failures: Collection[Finding]) -> bool:
+    """Return whether a command wrote a missing file on the node of each failure after that failure."""
+    written = [effect for effect in effects if effect.kind == "written" and effect.target == path]
+    return bool(failures) and all(
+        any(is_on(effect, failure.node) and effect.ts > (failure.until or failure.at or inf) for effect in written)
+        for failure in failures
+    )
 
 
 def has_booted(store: Store, node: str | None, since: float) -> bool:

@@ -22,7 +22,7 @@ from pcmklog.incidents.steps.action import (
     only_runs,
     render_step,
 )
-from pcmklog.incidents.steps.done import clears_failure, has_booted, list_cleanup_names
+from pcmklog.incidents.steps.done import clears_failure, has_booted, is_supplied, list_cleanup_names
 from pcmklog.incidents.steps.free_space import protect_database_files
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.model import Finding
@@ -35,6 +35,7 @@ from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
+from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import find_places, read_service_history
@@ -46,6 +47,7 @@ if TYPE_CHECKING:
 
 CLEANUP, CLEANUP_OF_NODE = "@goal failure-cleared", "@goal failure-cleared form=node"
 FENCED = "Before the next stop or move,"
+RESTORES_PATH = "[loses-data: missing-path]"
 COROSYNC_FILES = "/etc/corosync/"
 MOVE_S = 600.0  # from a move to the operation that fails
 LOOKS_AT_MOUNT = frozenset(("list-mount-users", "list-loop-devices", "list-mount-tree"))
@@ -72,6 +74,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             "node": listing(dict.fromkeys(one.node for one in (finding, *blocked) if one.node not in (None, NOBODY))),
             **values,
         }
+        if RESTORES_PATH in repair and is_supplied(read_effects(store), values.get("path", ""), (finding, *blocked)):
+            repair = ""
         if _was_ended_by_fencing(store, finding):
             repair, restores = continue_sentence(FENCED, repair) if repair and remedy.restores else repair, False
             values |= _follow_mount(store, remedy, finding)

@@ -3,19 +3,18 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.comparisons.last_lines import has_logged_error
+from pcmklog.incidents.comparisons.last_lines import read_failed_run
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
 from pcmklog.incidents.diagnosis.ruled_out import has_system_log
-from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.steps.action import drop_searches, is_plain_start, list_reading_commands, only_runs, render_step
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.next_step import list_safe_steps
-from pcmklog.rules.engine.causes import is_service_end, load_graph
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
@@ -28,6 +27,8 @@ BOOTS = ("list-boots",)
 PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-services")
 BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already, or that show what has recovered."""
+INQUIRIES = ("Find out ", "Check ", "Look ")
+SIGKILL = "code=killed, status=9/KILL"
 COMMAND_BY_TOOL = {
     **dict.fromkeys(("crm_mon", "pcs status", "crm status", "clustat", "ha-manager status"), "show-status"),
     **dict.fromkeys(("corosync-quorumtool", "pvecm status"), "show-quorum"),
@@ -36,6 +37,18 @@ COMMAND_BY_TOOL = {
     "stonith_admin --history": "show-fencing-history",
     "drbdadm status": "show-drbd",
 }
+
+
+def is_inquiry(step: AdviceStep, fault: Finding | None, *, is_over: bool) -> bool:
+    """Return whether a step only investigates a past event, and neither collects a log nor protects data.
+
+    The loss of a node or a link is a past event even if the cluster has not recovered from it.
+    """
+    graph, code = load_graph(), fault.code if fault else ""
+    is_past = is_over or code in (*graph.node_losses, *graph.node_ends, *graph.link_losses, *graph.pauses)
+    is_safeguard = code in (*graph.of_copies, *graph.failed_fencings, *graph.lingering)
+    collects = not {*SYSTEM_LOG, *KERNEL_LOG, *CLUSTER_LOG}.isdisjoint(step.commands)
+    return is_past and step.effect == "reads" and step.text.startswith(INQUIRIES) and not (is_safeguard or collects)
 
 
 def advise_without_cause(
@@ -60,7 +73,7 @@ def advise_without_cause(
     is_only_search = first is not None and steps[0].text and not first.text
     if not subject or not (is_only_search or only_runs(first, answered)):
         return next(iter(steps), None)
-    if subject.is_operation and is_killed(finding.quote):
+    if subject.is_operation and any(SIGKILL in line.message for line in read_failed_run(store, subject)):
         return render_step(store, finding, get_step("collect-kernel-log"), {})
     if subject.is_operation:
         return _advise_on_operation(store, subject)
@@ -84,17 +97,15 @@ def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str
 
 
 def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
-    """Return the request for the log of a service; if the bundle has that, for the kernel log."""
+    """Return the request for a service's own log, if the service is known to write one and the bundle lacks it."""
     name = strip_instance(subject.finding.resources[0])  # a finding may have the lines of several
     finding, values = subject.finding, {"resource": name}
-    if not subject.software.has_own_log:
+    if not subject.software.has_own_log or has_service_log(store, subject):
         return None
-    if has_service_log(store, subject):
-        return render_step(store, finding, get_step("collect-kernel-log"), values) if is_service_end(finding) else None
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
     values["logs"] = " or ".join(list_service_logs(subject.software, cib.resources.get(name) if cib else None))
-    if not values["logs"] and has_logged_error(store, subject):
-        return None  # the program evidently writes to the system log
+    if not (values["logs"] or is_excerpt(store)):
+        return None
     return render_step(store, finding, get_step("ask-for-named-log" if values["logs"] else "ask-for-log"), values)
 
 

@@ -15,7 +15,7 @@ from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.hazards import DLM_AGENTS
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
-from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.state.placement.needs import collect_reachable, list_provided, map_successors
 from pcmklog.state.procedures.unloaded_settings import UNKNOWN_SETTING
 from pcmklog.state.replication.copies import list_replicated
 
@@ -57,6 +57,8 @@ def _list_reloaded_settings(goal: Goal, state: FinalState) -> set[str]:
 
 def _do_files_keep_quorum(goal: Goal, state: FinalState) -> bool:
     """A cluster without quorum has none to lose, so its files are judged as they are after the advised correction."""
+    if "retired-node" in goal.get("edits").split() and state.select("no-quorum"):
+        return True
     corrects_votes = "quorum.expected_votes" in goal.get("edits").split()
     if corrects_votes and state.select("no-quorum"):
         removed = {"quorum.expected_votes": None, "cluster.cman.expected_votes": None}
@@ -126,6 +128,16 @@ def _keeps_lockspaces(goal: Goal, state: FinalState) -> bool:
 def _cannot_act_alone(goal: Goal, state: FinalState) -> bool:
     may_miss_peers = any(node in state.dropped for node in goal.nodes) or not _has_fitting_files(goal, state)
     return not (may_miss_peers and _can_act_alone(goal, state))
+
+
+def _has_own_address(goal: Goal, state: FinalState) -> bool:
+    """Return whether no resource on another node holds an address that Corosync uses on a node that is to start."""
+    entries = (entry for config in state.configs for entry in config.nodes if entry.name in goal.nodes)
+    addresses = {address for entry in entries for address in entry.addresses}
+    resources = state.placement.cib.resources.values() if state.placement else ()
+    holders = (rsc for rsc in resources if any(value in addresses for _, value in list_provided(rsc)))
+    places = (state.find_places().get(resource.id) for resource in holders)
+    return not any(place and place.state == "running" and {*place.nodes} - {*goal.nodes} for place in places)
 
 
 def _can_act_alone(goal: Goal, state: FinalState) -> bool:
@@ -252,6 +264,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
         and (goal.get("stack") or state.get_environment(goal.node).facts.get("stack")) == "plugin-v0"
     ),
     "cannot-act-alone": _cannot_act_alone,
+    "has-own-address": _has_own_address,
     "has-no-newer-cib": lambda goal, state: {*goal.nodes}.isdisjoint(state.ahead),
     "starts-lost-nodes": _starts_lost_nodes,
     "lost-nodes-are-down": _are_lost_nodes_down,

@@ -197,7 +197,8 @@ class Recovery:
         book, words = load_runbooks()[goal.name], load_words()
         if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
             return None
-        if not (unmet := [name for name in book.conditions if not CHECKS[name](goal, self.state)]):
+        conditions = (*book.conditions, "has-own-address") if goal.name in STARTS else book.conditions
+        if not (unmet := [name for name in conditions if not CHECKS[name](goal, self.state)]):
             return None
         lookup = {**list_values(goal), **_describe_harm(goal, self.state)}.get
         reasons = {name: fill_text(choose_wording(words.unmet, name, self.state), lookup) for name in unmet}

@@ -305,10 +305,16 @@ def _is_granted(ticket: str, cib: Cib) -> bool:
     return any(one.id == ticket and parse_bool(one.get("granted")) for one in states)
 
 
-def _lift_ticket_standby(reason: Reason, cib: Cib) -> str | None:
-    if not _is_granted(reason.subject, cib):
+def _lift_ticket(reason: Reason, cib: Cib) -> str | None:
+    if _is_granted(reason.subject, cib):
+        return _write_step("[goal: grant-ticket] the ticket is no longer in standby mode", "")
+    if any(resource.agent_type == "booth-site" for resource in cib.resources.values()):
         return None
-    return _write_step("[goal: grant-ticket] the ticket is no longer in standby mode", "")
+    sentence = (
+        "[interrupts] Confirm that no other site holds the ticket or runs its resources, and that this site has the "
+        "data to keep. Only then grant the ticket to this site, with the tool that manages the ticket"
+    )
+    return _write_step(sentence, "")
 
 
 LIFTERS: dict[str, Callable[[Reason, Cib], str | None]] = {
@@ -322,6 +328,6 @@ LIFTERS: dict[str, Callable[[Reason, Cib], str | None]] = {
     "opt-in": _lift_opt_in,
     "utilization": _lift_utilization,
     "health": _lift_health,
-    "ticket": _lift_ticket_standby,
+    "ticket": _lift_ticket,
 }
 """The kinds of reasons whose step depends on the CIB."""

@@ -57,7 +57,7 @@ def test_a_command_that_touched_the_path_of_the_cause_is_named(tmp_path):
     commands = line(500, f"{sudo}chown -R root /srv/shop/data", "n1"), line(600, f"{sudo}chown -R root /srv/other")
     report = report_of(tmp_path, *commands, *start(2000, "error", denied))
     assert said(report, "before") == ["ops ran: chown -R root /srv/shop/data"]
-    assert "`namei -l /srv/shop/data/a.db`" in report["verdict"]["next"]
+    assert "denied access to /srv/shop/data/a.db" in report["verdict"]["next"]
 
 
 @pytest.mark.slow

@@ -88,7 +88,9 @@ def test_the_lock_is_the_cause_and_not_the_text_of_its_errno(tmp_path):
     [("/srv/Kunden Daten/x", "'/srv/Kunden Daten/x'"), ("/srv/büro@2025", "'/srv/büro@2025'"), ("/a/$(b)", "<path>")],
 )
 def test_a_path_in_quotation_marks_is_quoted_for_the_shell(tmp_path, path, argument):
-    report = report_of(tmp_path, *start(2000, "error", f'widgetd[7]: could not open "{path}": Permission denied'))
+    report = report_of(
+        tmp_path, *start(2000, "error", f'widgetd[7]: could not open "{path}": No such file or directory')
+    )
     assert f"`namei -l {argument}`" in report["verdict"]["next"]
 
 

@@ -82,7 +82,7 @@ ROOTS = {
     "pattern": (place(DB, rule(target='rsc-pattern="^d[[:alpha:]]"')), ["rule@a", "rule@b"], '<rsc_location id="l"/>'),
     "opt-in": (place(DB, properties="symmetric-cluster=false"), ["opt-in"], 'rsc="db" node="a" score="0"'),
     "quorum": (place(DB, root=NO_QUORUM), ["quorum"], "corosync-quorumtool"),
-    "ticket": (place(DB, TICKET), ["ticket"], "booth list"),
+    "ticket": (place(DB, TICKET), ["ticket"], "no other site holds the ticket"),
     "no device": (place(DB, fence=""), ["fencing"], "stonith create"),
     "clone-max": (place(wrap("clone", "c", DB, meta="clone-max=0")), ["clone-max"], "clone-max --parameter-value 2"),
     "fail count": (

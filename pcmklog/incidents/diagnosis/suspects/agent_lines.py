@@ -62,11 +62,8 @@ def advise_on_symptom(failure: Failure) -> Iterator[Link]:
     steps = [write_step(said.meaning, software, values)]
     if _only_reads_logs(steps[0]) and has_node_log:
         steps = [write_test(software) or get_step("find-unlogged-reason")]
-    if software.has_own_log and not has_service_log(failure.store, failure.subject):
-        if values["logs"]:
-            steps.insert(0, get_step("ask-for-named-log"))
-        elif has_node_log:
-            steps.append(get_step("ask-for-log"))
+    if software.has_own_log and not has_service_log(failure.store, failure.subject) and values["logs"]:
+        steps.insert(0, get_step("ask-for-named-log"))
     if step := "\n".join(filter(None, steps)):
         remedy = _make_remedy(failure.finding, said, step, values)
         yield Link(remedies=(replace(remedy, is_proven=False, restores=failure.operation in BLOCKING),))

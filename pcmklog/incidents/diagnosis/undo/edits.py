@@ -30,9 +30,6 @@ def advise_revert(
         return
     number = _find_line_number(errors, edit.target)
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
-    is_everywhere = len(nodes) > 1 and all(row.name in nodes for row in store.table("node"))
-    if undo.words == "written" and is_everywhere:
-        undo = Undo("written-everywhere")
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
 

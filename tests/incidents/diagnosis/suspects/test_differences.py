@@ -148,7 +148,7 @@ def test_the_report_quotes_the_line_that_differs(tmp_path):
     lines = r'/etc/widgetd\.conf on n2 contains .*"cache /var/fast".* n1 contains "cache /var/slow"'
     assert any(re.search(lines, text) for text in told.said("cause"))
     assert 'replace that line with "cache /var/slow"' in told.steps
-    assert "`sha256sum /etc/widgetd.conf`" in told.steps
+    assert "sha256sum" not in told.steps
 
 
 @pytest.mark.slow
