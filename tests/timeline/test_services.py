@@ -35,6 +35,13 @@ def test_a_move_is_one_outage_of_the_group(tmp_path):
     ]
 
 
+def test_a_service_that_stayed_stopped_did_not_go_down_for_a_move(tmp_path):
+    plan = [scheduler(99, f"Actions: Move       {name}     ( n1 -> n2 )") for name in ("db", "vip")]
+    plan.append(scheduler(99, "Calculated transition 7, saving inputs in /var/lib/pacemaker/pengine/pe-input-1.bz2"))
+    entries = read_entries(tmp_path, *plan, *stop(100, "n1", "vip"), *stop(101, "n1", "db"), *start_shop(400, "n2"))
+    assert list_sentences(entries, *OUTAGE)[0] == ("n1", "shop went down.")
+
+
 def test_a_stop_without_a_result_is_reported_as_begun(tmp_path):
     entries = read_entries(
         tmp_path, stop(290, "n1", "vip")[0], controller(300, "n1", "x"), *LOST, *start_shop(330, "n2")

@@ -61,8 +61,8 @@ def disk_full(store: Store) -> Iterator[Finding]:
         usage = next(measure_space(store, row.node), None)
         yield Finding(
             row.node,
-            f"{'Shared memory (/dev/shm)' if row.shared else 'A file system'} was full on {row.node} "
-            f"at {clock(row.first)}{count}{f'; {usage.text}' if usage else ''}.",
+            f"{'Shared memory (/dev/shm) was full' if row.shared else 'A file system ran out of space or inodes'} "
+            f"on {row.node} at {clock(row.first)}{count}{f'; {usage.text}' if usage else ''}.",
             at=row.first,
             until=row.last if row.last != row.first else None,
             evidence=(*row.events[:MAX_COURSE_LINES], *([usage.proof] if usage else ())),

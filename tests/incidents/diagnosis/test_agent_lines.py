@@ -220,9 +220,9 @@ def test_only_the_lines_of_the_agent_that_failed_are_loaded(tmp_path, monkeypatc
 @pytest.mark.parametrize(
     ("line", "cause"),
     [
-        ("ln: failed to create symbolic link '/srv/etc/jobs': No such file or directory", "/srv/etc was missing"),
+        ("ln: failed to create symbolic link '/srv/etc/jobs': No such file or directory", "/srv/etc was not found"),
         ("/usr/lib/ocf/resource.d/site/shopd: 62: iptables: Permission denied", "access was denied"),
-        ("Error: beginning transaction: file is not a database", "a file was damaged"),
+        ("Error: beginning transaction: file is not a database", "a file was reported as damaged"),
     ],
 )
 def test_the_headline_names_what_an_error_is_about(tell, line, cause):

@@ -50,7 +50,7 @@ def test_an_error_in_the_probe_of_a_stopped_resource_is_no_cause(tell, said):
 
 def test_an_error_of_the_probe_that_the_start_repeats_is_the_cause(tell):
     report = tell(*probe(204.5, f"shopd(db)[880]: ERROR: {MISSING}"), *move(f"shopd(db)[901]: ERROR: {MISSING}"))
-    assert "/etc/shopd/extra.conf was missing" in blame(report)
+    assert "/etc/shopd/extra.conf was not found" in blame(report)
 
 
 def test_what_the_probe_prints_too_is_not_the_failure(tell):
@@ -69,7 +69,7 @@ def test_with_whole_seconds_an_error_beside_a_good_stop_still_counts(tmp_path):
     said = f"shopd(db)[901]: ERROR: {MISSING}", "shopd(db)[902]: ERROR: shopd failed to start"
     lines = *stop(204, "n2", "db"), start(205, "n2")[0], *((205, "n2", text) for text in said)
     report = analyze_shop(tmp_path, *LEFT, *lines, result(205, "n2", "start", "db", 1), *QUIET, digits=0)
-    assert "extra.conf was missing" in blame(report)
+    assert "extra.conf was not found" in blame(report)
 
 
 def test_an_error_of_each_good_monitor_is_not_why_one_failed(tell):
@@ -79,7 +79,7 @@ def test_an_error_of_each_good_monitor_is_not_why_one_failed(tell):
 
 def test_an_error_of_the_failed_monitor_alone_is_the_cause(tell):
     said = [(at, "n1", f"shopd(db)[{at}]: INFO: all is well") for at in (39, 59, 79)]
-    assert "was missing" in blame(tell(*said, (99, "n1", f"shopd(db)[99]: ERROR: {MISSING}"), *FAILED))
+    assert "was not found" in blame(tell(*said, (99, "n1", f"shopd(db)[99]: ERROR: {MISSING}"), *FAILED))
 
 
 def test_an_error_that_good_monitors_followed_is_not_why_one_failed(tell):
@@ -89,7 +89,7 @@ def test_an_error_that_good_monitors_followed_is_not_why_one_failed(tell):
 
 @pytest.mark.parametrize(("peer", "is_cause"), [((), True), (((85, "n2", f"shopd[66]: [error] {MISSING}"),), False)])
 def test_an_error_that_a_healthy_peer_logs_too_is_no_cause(tell, peer, is_cause):
-    assert ("was missing" in blame(tell(*peer, (90, "n1", f"shopd[77]: [error] {MISSING}"), *FAILED))) == is_cause
+    assert ("was not found" in blame(tell(*peer, (90, "n1", f"shopd[77]: [error] {MISSING}"), *FAILED))) == is_cause
 
 
 def test_the_test_that_a_probe_fails_for_lack_of_a_folder_is_no_cause(tell):
@@ -136,7 +136,7 @@ def test_a_warning_in_the_form_of_noise_is_left_out(tell):
 
 
 def test_a_warning_right_before_the_failure_is_its_cause(tell):
-    assert "extra.conf was missing" in blame(tell(*move(f"shopd(db)[901]: WARNING: {MISSING}", SYMPTOM)))
+    assert "extra.conf was not found" in blame(tell(*move(f"shopd(db)[901]: WARNING: {MISSING}", SYMPTOM)))
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_the_folder_on_which_a_command_works_is_no_rejected_file(tell):
 
 def test_a_socket_that_a_server_cannot_create_is_a_reason(tell):
     report = tell(*move("shopd[77]: cannot bind UNIX socket (No such file or directory) [/run/stats/shop.sock]"))
-    assert "because /run/stats was missing" in blame(report)
+    assert "because /run/stats was not found" in blame(report)
 
 
 def test_the_program_that_reports_an_error_is_not_its_subject(tell):
@@ -236,4 +236,4 @@ def test_a_second_service_without_a_reason_does_not_get_that_of_the_first(tell):
 
 def test_two_services_with_one_reason_have_one_cause(tell):
     report = tell(*fail_both(f"cart(vip)[902]: ERROR: {MISSING}"), cib=APART)
-    assert "because /etc/shopd/extra.conf was missing" in first(report)["title"]["text"]
+    assert "because /etc/shopd/extra.conf was not found" in first(report)["title"]["text"]

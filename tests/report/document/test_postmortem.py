@@ -50,7 +50,7 @@ def texts(entries):
 def test_the_demo_has_impact_trigger_cause_and_fix():
     postmortem = sample_report(DEMO)["postmortem"]
     (incident,) = postmortem["incidents"]
-    assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem was missing on web2."
+    assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem was not found on web2."
     assert incident["failure"][0]["text"] == "shop-web could not be started on web2 at 19:23:05."
     assert incident["impact"][0]["text"].startswith("Resource group shop went down on 2026-12-25 at 19:22:58 UTC")
     assert incident["trigger"][0]["quote"] == "crm node standby web1"
