@@ -56,7 +56,7 @@ def tell(tmp_path, log, cib=CIB):
     ("error", "cause"),
     [
         ("2: ping: gate: Name or service not known", "the name gate does not resolve on node1"),
-        ("127: /usr/lib/ocf/resource.d/pacemaker/ping: 294: ping: not found", "program ping was not found on node1"),
+        ("127: /usr/lib/ocf/resource.d/pacemaker/ping: 294: ping: not found", "the program ping was missing on node1"),
     ],
 )
 def test_a_target_that_could_not_be_pinged_is_not_called_silent(tmp_path, error, cause):

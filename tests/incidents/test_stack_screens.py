@@ -37,7 +37,7 @@ def told_of(name):
     [
         ("corosync3-killed-and-fenced", "pcmk-3 was fenced after Corosync exited unexpectedly"),
         ("corosync3-exec-failed", "pcmk-3 cannot run services because pacemaker-attrd .* process limit"),
-        ("killed-and-no-forks", "p1 and vip were down because pacemaker-execd was killed on pcmk-2"),
+        ("killed-and-no-forks", "p1 and vip were down after pacemaker-execd was killed on pcmk-2"),
         ("daemon-frozen", "p1 was down .* after pacemaker-based stopped responding on beaver"),
         ("old-release-refused", "pacemaker-controld exited .* because the Pacemaker feature set of fs-old"),
         ("plugin-v0-with-v1", "node2 could not join"),

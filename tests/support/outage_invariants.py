@@ -11,7 +11,8 @@ LENGTH = re.compile(
     rf"|(?P<least>{TIME}|\d+) to (?P<most>{TIME})|up to (?P<up_to>{TIME})|at least (?P<at_least>{TIME})"
     rf"|(?:about )?(?P<exact>{TIME}))"
 )
-HARM = re.compile(r"(?:^|\. )(?P<harm>(?:(?!\. | because ).)*? (?:was|were) down (?:for|\().*?)(?= because |\.(?: |$))")
+LINK = " (?:because|after|when) "
+HARM = re.compile(rf"(?:^|\. )(?P<harm>(?:(?!\. | because ).)*? (?:was|were) down (?:for|\().*?)(?={LINK}|\.(?: |$))")
 WORD = re.compile(r"[\w.:-]*\w")
 SHARED_KEYS = ("reason", "down", "down_earliest", "down_latest", "up", "seconds", "min_s", "max_s", "from", "to")
 
