@@ -107,7 +107,7 @@ def test_nothing_is_supplied_for_a_file_that_the_change_does_not_mention(tmp_pat
 def test_a_file_that_all_nodes_changed_is_not_compared_between_them(tmp_path):
     copies = (ran(500, "cp /root/new.conf /etc/widgetd/a.conf", node) for node in ("n1", "n2"))
     steps = advise(tmp_path, "widgetd[700]: fatal: handshake rejected", *copies)
-    assert "/etc/widgetd/a.conf on n1 and n2" in steps
+    assert "the change to /etc/widgetd/a.conf" in steps
     assert "sha256sum" not in steps
 
 
@@ -119,12 +119,12 @@ def test_a_file_that_all_nodes_changed_is_not_compared_between_them(tmp_path):
 )
 def test_freeing_space_begins_with_the_files_that_a_database_needs(tmp_path, agent, program, protected):
     steps = advise(tmp_path, f"{program}[700]: {FULL}", resources=primitive("shop", f"ocf:heartbeat:{agent}"))
-    assert -1 < steps.find(protected) < steps.find("Free space")
+    assert -1 < steps.find(protected) < steps.find("free space and free inodes")
 
 
 def test_a_cluster_without_a_database_gets_no_warning_about_one(tmp_path):
     steps = advise(tmp_path, f"widgetd[700]: {FULL}", resources=SHOP)
-    assert "Free space" in steps
+    assert "free space and free inodes" in steps
     assert "Do not delete" not in steps
 
 

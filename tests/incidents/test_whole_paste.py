@@ -44,7 +44,7 @@ def test_a_step_names_the_path_that_was_denied(tmp_path):
     _, told = write_postmortem(
         tmp_path, "n1 corosync[21]:   [MAIN  ] Could not open /etc/corosync/authkey: Permission denied"
     )
-    assert "denied access to /etc/corosync/authkey" in told["actions"][0]
+    assert "namei -l /etc/corosync/authkey" in told["actions"][0]
 
 
 @pytest.mark.parametrize(

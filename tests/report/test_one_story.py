@@ -191,7 +191,7 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
 def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
     every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
     steps = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
-    assert all(one.startswith("Check the event log") for one in steps)  # the trigger is still unexplained
+    assert not steps
 
 
 def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):

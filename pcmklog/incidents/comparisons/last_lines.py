@@ -55,12 +55,6 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
 
 
-def has_logged_error(store: Store, subject: Subject) -> bool:
-    """Return whether the failed program itself, and not only its agent or systemd, logged an error in its run."""
-    lines = (line for line in read_failed_run(store, subject) if line.ts >= subject.began and reports_trouble(line))
-    return any(not (AGENT.fullmatch(line.program) or _is_of_supervisor(line)) for line in lines)
-
-
 def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> list[LogLine]:
     """Return the lines without those of the stop with which the cluster answered the failure."""
     finding, failed = subject.finding, subject.until - AFTER_S

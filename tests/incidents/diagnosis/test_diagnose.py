@@ -43,7 +43,7 @@ def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
 def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
     report = report_of(tmp_path, *start(2000, "error"))
     assert re.search("What happened: .* The cause (was not found|is not established)", read_summary(report))
-    assert "journalctl" not in report["verdict"]["next"]
+    assert report["verdict"]["next"] is None
 
 
 def test_an_error_of_another_program_in_those_seconds_is_no_cause(tmp_path):
