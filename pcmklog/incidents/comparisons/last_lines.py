@@ -50,7 +50,11 @@ def read_run(store: Store, subject: Subject, node: str, since: float, until: flo
 def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
     """Return the lines of a failed operation or daemon, without those of the recovery that followed."""
     if not subject.is_operation:
-        return read_run(store, subject, subject.finding.node or "", subject.since, subject.until)
+        finding = subject.finding
+        lines = read_run(store, subject, finding.node or "", subject.since, subject.until)
+        # A daemon is respawned at once, and the lines of its successor say nothing about the failure.
+        successors = {line.pid for line in lines if line.program == finding.daemon} - {finding.pid, None}
+        return [line for line in lines if finding.pid is None or line.pid not in successors]
     lines = _select_own(Concern(store, subject).list_lines())
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
 
