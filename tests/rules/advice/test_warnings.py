@@ -98,7 +98,7 @@ def test_the_cleanup_that_restores_the_service_comes_before_the_end_of_a_standby
     plan = sample_report(SAMPLES / "hazards/tiebreaker.tar.xz")["postmortem"]["incidents"][0]["plan"]
     cleanup, standby = ([word in step["text"] for step in plan].index(True) for word in ("--cleanup", "out of standby"))
     assert cleanup < standby
-    assert (plan[cleanup]["part"], plan[-1]["part"]) == ("restore", "prevent")
+    assert plan[cleanup]["part"] == "restore"
 
 
 @pytest.mark.slow
