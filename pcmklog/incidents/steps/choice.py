@@ -113,7 +113,8 @@ def _offer_main_steps(
         yield from _offer_searches(store, report)
     elif step := _choose_rule_step(store, report, first, checks):
         has_cause = bool(diagnosis.select("cause")) or causes.is_setting(first)
-        is_search = not step.goals and (only_runs(step, list_reading_commands()) or _only_asks(step))
+        only_asks = step.effect == "reads" and not step.commands
+        is_search = not step.goals and (only_asks or only_runs(step, list_reading_commands()))
         action = Action(step, (first.node, *first.nodes), not (has_cause and is_over), fault=first)
         yield RuleOffer(action, is_first=not (is_search and checks))
     for fault in {fault.code: fault for fault in reversed(report.main_facts) if fault.code != first.code}.values():
@@ -189,10 +190,6 @@ def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:
     blockers = {name: fault.node or "" for fault in refusals for name in fault.caused_by}
     for fault in (fault for fault in report.findings if fault.id in blockers):
         yield from (own for own in _offer_first_step(fault, blockers[fault.id]) if has_goal(own.action.step, *STARTS))
-
-
-def _only_asks(step: AdviceStep) -> bool:
-    return step.effect == "reads" and not step.commands
 
 
 def _repeats(finding: Finding, step: AdviceStep, earlier: Sequence[Action]) -> bool:
