@@ -93,10 +93,12 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
 def _drop_inquiry(store: Store, report: IncidentReport, action: Action) -> Action:
     """Return an action without a step that only asks why something happened, which the comparisons answer.
 
-    An excerpt keeps that step, because it contains too little to compare.
+    An excerpt and an incident that was not diagnosed keep that step, because they have no comparisons.
     """
+    if report.diagnosis is None or is_excerpt(store):
+        return action
     step = drop_searches(store, action.fault, action.step) if action.fault else action.step
-    if is_excerpt(store) or not is_inquiry(step, action.fault, is_over=is_restored(store, report)):
+    if not is_inquiry(step, action.fault, is_over=is_restored(store, report)):
         return action
     return action._replace(step=AdviceStep("", goals=step.goals))
 
