@@ -74,7 +74,7 @@ def test_each_kill_of_a_series_is_in_the_timeline(daemon):
 
 
 def test_the_last_lines_of_a_killed_daemon_are_not_those_of_its_successor():
-    assert "Starting mainloop" not in screen_of("plugin-v0-child-killed")
+    assert "07:27:11 attrd:" not in screen_of("plugin-v0-child-killed")
 
 
 @pytest.mark.parametrize(

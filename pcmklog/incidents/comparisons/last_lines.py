@@ -50,20 +50,13 @@ def read_run(store: Store, subject: Subject, node: str, since: float, until: flo
 def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
     """Return the lines of a failed operation or daemon, without those of the recovery that followed."""
     if not subject.is_operation:
-        return _drop_successor(
-            subject, read_run(store, subject, subject.finding.node or "", subject.since, subject.until)
-        )
+        finding = subject.finding
+        lines = read_run(store, subject, finding.node or "", subject.since, subject.until)
+        # A daemon is respawned at once, and the lines of its successor say nothing about the failure.
+        successors = {line.pid for line in lines if line.program == finding.daemon} - {finding.pid, None}
+        return [line for line in lines if finding.pid is None or line.pid not in successors]
     lines = _select_own(Concern(store, subject).list_lines())
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
-
-
-def _drop_successor(subject: Subject, lines: list[LogLine]) -> list[LogLine]:
-    """Return the lines without those of the process that was respawned in the second of the failure, or later."""
-    first_times = {line.pid: line.ts for line in reversed(lines) if line.program == subject.finding.daemon}
-    successors = {pid for pid, first in first_times.items() if first >= int(subject.until - AFTER_S)}
-    if successors == first_times.keys():  # the daemon failed as soon as it had started
-        return lines
-    return [line for line in lines if line.pid not in successors]
 
 
 def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> list[LogLine]:
