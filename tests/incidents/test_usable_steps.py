@@ -47,17 +47,14 @@ def test_a_caution_stays_in_a_plan_that_still_refers_to_it():
     assert whole.drop_told({whole.actions[1].step}) == whole
 
 
-@pytest.mark.parametrize("is_undone", [False, True])
-def test_a_move_that_led_to_a_full_disk_is_taken_back_unless_that_was_done(tmp_path, is_undone):
+def test_a_move_before_a_full_disk_is_no_proven_cause_and_gets_no_step(tmp_path):
     errors = (line(at, f"widgetd[700]: error: export to /mnt/vault/outbox/{at} failed") for at in range(210, 300, 10))
-    undoing = [ran(2500, "mv /mnt/vault/outbox-old /mnt/vault/outbox")] if is_undone else []
     told = tell(
         tmp_path,
         *operate(100, "start", "ok"),
         ran(200, "mv /mnt/vault/outbox /mnt/vault/outbox-old"),
         *errors,
         *operate(900, "start", "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
-        *undoing,
     )
     assert "df -h" in told.steps
-    assert ("`mv -nT /mnt/vault/outbox-old /mnt/vault/outbox`" in told.steps) != is_undone
+    assert "outbox-old" not in told.steps
