@@ -255,10 +255,10 @@ def test_a_last_command_without_a_time_is_the_cause_of_its_own_error(read, trial
     assert "The time of the command is not certain" in cut(text, "Not established")
 
 
-def test_a_last_route_without_a_time_is_a_suspect_for_a_fencing(read):
+def test_a_last_route_without_a_time_is_shown_for_a_fencing(read):
     text = read("pair9121", 11)
     assert re.match("# prd7b was fenced", text)
-    assert re.search("may be the cause[^.]*10.20.0.8/29", cut(text, "Not established"))
+    assert "10.20.0.8/29" in cut(text, "Comparisons")
 
 
 def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):

@@ -22,7 +22,7 @@ from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planne
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
-from pcmklog.state.resources.tables import Outage, group_by_service, index_services
+from pcmklog.state.resources.tables import MOVES, Outage, group_by_service, index_services
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, format_iso, join_first, listing, times
@@ -159,7 +159,8 @@ def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork]
             at=format_iso(stop.order.ts if stop.order else stop.ts),
             basis="inferred" if stop.order else "not in the logs",
         )
-        entries.append(entry | {"is_of_work": _find_work(stop, work) is not None})
+        is_move = all(outage.reason in MOVES for outage in stop.outages)
+        entries.append(entry | {"is_of_work": _find_work(stop, work) is not None, "is_move": is_move})
     return entries
 
 

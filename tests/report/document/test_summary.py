@@ -76,8 +76,26 @@ def test_a_finding_of_a_users_rule_is_shown_with_its_title_and_advice_although_i
     assert "Findings of your own rules" not in summarize(sample_report(LATE_DATABASE))
 
 
-def test_an_interruption_after_a_bare_change_shows_that_change_and_is_no_all_clear():
-    report = sample_report(SAMPLES / "lab/healthy/drbd_nfs_2_move/files-logs.tar.xz")
+def test_a_stop_that_is_no_planned_work_is_shown_with_the_changes_before_it():
+    report = copy.deepcopy(sample_report(SAMPLES / "lab/healthy/drbd_nfs_2_move/files-logs.tar.xz"))
+    report["postmortem"]["planned"][0]["is_move"] = False
     printed = summarize(report)
     assert "cli-prefer-files" in printed.partition("Last changes before the interruption")[2]
     assert "nothing has to be done" not in printed
+
+
+@pytest.mark.parametrize("doubt", ["restart", "no request", "removed service", "unusual setting"])
+def test_an_interruption_that_the_operator_may_not_have_wanted_gets_no_all_clear(doubt):
+    report = copy.deepcopy(sample_report(*(SAMPLES / "lab/healthy/drbd_nfs_4_standby").glob("*.tar*")))
+    assert "nothing has to be done" in summarize(report)
+    postmortem = report["postmortem"]
+    entry = postmortem["planned"][0]
+    if doubt == "restart":
+        entry.update(is_of_work=False, is_move=False)
+    elif doubt == "no request":
+        postmortem["narrative"]["requests"] = []
+    elif doubt == "removed service":
+        postmortem["summary"] = [entry]
+    else:
+        postmortem["reactions"] = [entry | {"brief": "The start was delayed by 45 s."}]
+    assert "nothing has to be done" not in summarize(report)

@@ -73,6 +73,7 @@ class Entry(TypedDict):
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
     is_of_work: NotRequired[bool]  # a stop that an entry of `planned_work` tells too
+    is_move: NotRequired[bool]  # a stop with which the services moved to another node
     settings: NotRequired[list[DecidingSetting]]  # under `reactions`
 
 

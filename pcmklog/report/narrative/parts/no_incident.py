@@ -110,7 +110,7 @@ def needs_no_action(writer: Writer) -> bool:
         return False
     if _list_manual_restarts(writer):  # the operator may have seen a failure that no log shows
         return False
-    if _follows_bare_change(writer):
+    if _has_doubtful_interruption(writer):
         return False
     narrative = postmortem["narrative"]
     has_unrequested_events = bool(postmortem.get("other_events")) and not narrative["title"]
@@ -119,12 +119,17 @@ def needs_no_action(writer: Writer) -> bool:
     return not (narrative["risks"] or has_unrequested_events or has_gaps or _has_open_work(writer))
 
 
-def _follows_bare_change(writer: Writer) -> bool:
-    """Return whether an outage followed a change of the CIB, with no command that shows that a stop was intended."""
-    events = writer.postmortem.get("other_events", ())
-    changes = {facts.format_location(one["line"]) for one in events if one["line"] and one.get("kind") == "cib-changed"}
-    stops = (entry for entry in writer.postmortem["planned"] if not entry.get("is_of_work"))
-    return any(facts.format_location(line) in changes for entry in stops for line in entry["lines"])
+def _has_doubtful_interruption(writer: Writer) -> bool:
+    """Return whether an interruption may not have been what the operator wanted.
+
+    That is so if nobody is known to have asked for it, if an unusual setting shaped it, or if a service is gone or was
+    restarted by a change, such as a new address.
+    """
+    postmortem, narrative = writer.postmortem, writer.postmortem["narrative"]
+    is_unrequested = bool(narrative["interruptions"]) and not narrative["requests"]
+    is_service_gone = bool(postmortem["summary"])
+    has_other_stop = not all(entry.get("is_of_work") or entry.get("is_move") for entry in postmortem["planned"])
+    return is_unrequested or is_service_gone or has_other_stop or bool(background.list_responses(writer))
 
 
 def list_actions(writer: Writer) -> list[str]:
