@@ -104,11 +104,10 @@ def test_nothing_is_supplied_for_a_file_that_the_change_does_not_mention(tmp_pat
     assert "keep the change" not in steps
 
 
-def test_a_file_that_all_nodes_changed_is_not_compared_between_them(tmp_path):
+def test_an_edit_that_the_error_does_not_name_gets_no_step(tmp_path):
     copies = (ran(500, "cp /root/new.conf /etc/widgetd/a.conf", node) for node in ("n1", "n2"))
     steps = advise(tmp_path, "widgetd[700]: fatal: handshake rejected", *copies)
-    assert "the change to /etc/widgetd/a.conf" in steps
-    assert "sha256sum" not in steps
+    assert "/etc/widgetd/a.conf" not in steps
 
 
 # ---------------------------------------------------------------------- a full file system

@@ -30,13 +30,6 @@ def test_each_part_has_its_origin_and_each_lost_offer_its_function(path):
         assert {offer.item.origin for offer in steps} <= {action.origin for action in report.plan.actions}
 
 
-def test_the_step_for_a_change_leaves_with_its_claim(capsys):
-    assert main([str(ZONE)]) == 0
-    lines = capsys.readouterr().out.splitlines()
-    assert lines[lines.index("  changes.blame_changes  remedy  check-effect") + 1] == "    dropped by _choose_remedies"
-    assert not any("check-effect" in line for line in lines if line.startswith("step "))
-
-
 def test_an_unknown_incident_is_one_sentence(capsys):
     with pytest.raises(SystemExit, match="2"):
         main([str(ZONE), "i9"])

@@ -45,9 +45,11 @@ def test_a_fatal_error_before_a_manual_restart_is_a_fault():
     title, *others = report["incidents"][0]["sentence"], *report["incidents"][0]["sentences"]
     assert report["verdict"]["status"] == "fault"
     assert title == "The cluster recorded no failure, but relay logged a fatal error and was restarted manually."
-    for fact in ("queue index is corrupt", "may have been down from 10:05:47", "Type=oneshot and RemainAfterExit=yes"):
+    for fact in ("may have been down from 10:05:47", "Type=oneshot and RemainAfterExit=yes"):
         assert fact in " ".join(others)
-    assert "systemctl edit --full router.service" in fold(render_screen(report))
+    screen = fold(render_screen(report))
+    assert "queue index is corrupt" in screen
+    assert "systemctl edit --full router.service" in screen
 
 
 @pytest.mark.slow

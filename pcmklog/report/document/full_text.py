@@ -121,15 +121,12 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
     yield from answer.write_risks(writer, [account])
     yield from answer.write_attribution(account)
     yield from authored.write_statements(writer)
-    # A possible cause can be the best answer that there is, and then it belongs on the first screen.
-    has_early_doubts = not account.is_established and bool(account.narrative["possible_causes"])
-    yield from proof.write_doubts(account) if has_early_doubts else ()
     yield from _write_proof(account, has_timeline=not details)
     yield from excerpt.write_account(writer)
     yield from _write_related(account, details=details)
     yield from write_actions(writer, [account], minor={other_incidents.name_by_id(own): own for own in small})
     yield from proof.write_notes_on(account)
-    yield from () if has_early_doubts else proof.write_doubts(account)
+    yield from proof.write_doubts(account)
     yield from proof.write_ruled_out(account, has_ours=details)
     yield from other_incidents.write_other_incidents(account, small)
     yield from () if details else proof.write_other_events(writer)
@@ -142,11 +139,7 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
         yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
-    waterfall = account.incident.get("waterfall")
-    if waterfall and waterfall.get("is_first_fault"):
-        from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
-
-        yield from write_comparison(writer.report, waterfall)
+    yield from proof.write_step_table(account)
 
 
 def _write_related(account: Account, *, details: bool) -> list[Block]:

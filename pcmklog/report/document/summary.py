@@ -108,11 +108,7 @@ def _list_incidents(writer: Writer, listed: Sequence[Account]) -> Iterator[Block
 def _write_support(account: Account) -> Iterator[Block]:
     """Yield what proves the cause or helps to find it: the comparisons, the step table and the quoted lines."""
     yield from write_comparisons(account)
-    waterfall = account.incident.get("waterfall")
-    if waterfall and waterfall.get("is_first_fault"):
-        from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
-
-        yield from write_comparison(account.writer.report, waterfall)
+    yield from proof.write_step_table(account)
     citations = authored.write_citations(account.writer, account.list_citations(), _select_evidence(account))
     yield from make_section(headings.EVIDENCE, citations)
     yield from proof.write_doubts(account)

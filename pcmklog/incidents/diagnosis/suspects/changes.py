@@ -53,10 +53,10 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
     verdicts = judge_changes(harm, history)
     case.recorder.note_losers(verdicts)
     causes = [one for one in verdicts if one.role == "cause"]
-    for place, own in enumerate([causes] if causes else ([one] for one in verdicts if one.role)):
+    for own in [causes] if causes else ([one] for one in verdicts if one.role):
         from pcmklog.incidents.diagnosis.undo.changes import advise_change  # noqa: PLC0415 - seldom needed
 
-        remedies = () if place else advise_change(case, harm, own, failure)
+        remedies = advise_change(case, harm, causes, failure) if causes else ()
         claims, fits = (*_list_claims(store, harm, own),), own[0].ties.fits
         entry = get_entry(own[0].change.kind)
         role: Role = "trigger" if entry.is_sudden else "before"

@@ -1,4 +1,4 @@
-"""Choose the steps for a judged change: what takes a cause back, or what would decide about a suspect."""
+"""Choose the steps that take back a change that is the proven cause."""
 
 import posixpath
 import re
@@ -46,13 +46,13 @@ OF_PAIRS = (None, "key mismatch")
 
 
 def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Iterator[Remedy]:
-    """Yield the steps for one suspect, which may have several verdicts."""
+    """Yield the steps for a cause, which may have several verdicts."""
     best, hits = verdicts[0], [one.hit for one in verdicts if one.hit]
-    change, is_cause, about = best.change, best.role == "cause", failure.finding if failure else harm.name
+    change, about = best.change, failure.finding if failure else harm.name
     values = {"target": change.target, "path": change.target, "user": harm.name, "place": change.node or ""}
     is_of_network = harm.kind == "link" and hits[0].need.part not in ("process", "pid")
     is_in_force = best.end.at == inf
-    if is_cause and not is_of_network and _was_superseded(verdicts):
+    if not is_of_network and _was_superseded(verdicts):
         yield _report_superseded(harm, verdicts, about, values)
     elif is_of_network:
         yield _advise_network(case, harm, verdicts, failure)
@@ -63,14 +63,12 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif change.value and hits[0].need.part == "old value" and failure.resource:
         yield advise_following(change.value, failure.finding, failure.resource)
     elif change.value:
-        remedy = advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and is_in_force)
+        remedy = advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_in_force)
         yield _offer_missing(failure, remedy, change)
-    elif is_cause and _is_recurring(change):
+    elif _is_recurring(change):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
-    elif is_cause and _needs_undoing(best):
+    elif _needs_undoing(best):
         yield from _advise_remaining_damage(failure, harm, verdicts, hits[0])
-    elif is_in_force and _is_worth_checking(change, hits[0]):
-        yield _advise_check(hits[0], about, values)
 
 
 def _is_undone(verdicts: Sequence[Verdict]) -> bool:
@@ -94,11 +92,6 @@ def _needs_undoing(verdict: Verdict) -> bool:
     return bool(verdict.end.at == inf or verdict.end.by or get_entry(verdict.change.kind).is_sudden)
 
 
-def _is_worth_checking(change: Change, hit: Hit) -> bool:
-    """Return whether a change, other than an installation, does more than touch something that is needed."""
-    return hit.strength > Strength.TOUCHES and change.kind != "installed"
-
-
 def _report_superseded(harm: Harm, verdicts: Sequence[Verdict], about: str | Finding, values: dict[str, str]) -> Remedy:
     """Return the step that says when the cause was undone or changed again."""
     at = max(one.repair.at for one in verdicts if one.repair.by)
@@ -116,12 +109,6 @@ def _advise_remaining_damage(
     for one in _advise_undo(failure, harm, hit):
         remedy = replace(one, step=special.step or one.step)
         yield _mention_repair(_mark_missed(_offer_missing(failure, remedy, hit.change), hit), left, harm)
-
-
-def _advise_check(hit: Hit, about: str | Finding, values: dict[str, str]) -> Remedy:
-    """Return the step that checks the effect of a suspected change."""
-    check = make_remedy("check-effect", about, values)
-    return replace(check, step=get_entry(hit.change.kind).test or check.step)
 
 
 def _offer_missing(failure: Failure, remedy: Remedy, change: Change) -> Remedy:
@@ -155,28 +142,26 @@ def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
 
 
 def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Remedy:
-    change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
+    change = verdicts[0].change
     act, needs = change.activity, [need for need in harm.needs if need.part == "traffic"]
     ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"act": quote_act(act), "user": harm.name}
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
     is_over = case.incident.recovery.fact.is_yes or not find_coverage(case.store).covers(ended, JOIN_S)
-    if is_cause and ended < inf and is_over and harm.name == "Corosync":
+    if ended < inf and is_over and harm.name == "Corosync":
         traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "to reach its peers"
         entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"
         return make_remedy(entry, "network", values | {"time": clock(ended), "traffic": traffic})
-    if is_cause and ended < inf and verdicts[0].ties.repaired:
+    if ended < inf and verdicts[0].ties.repaired:
         return make_remedy("was-undone", "network")
-    if is_cause and act.kind == "network":  # no command is known that could be undone
+    if act.kind == "network":  # no command is known that could be undone
         own = {"target": change.target, "interface": change.target, "place": values["node"], "unit": change.detail}
         return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
-        entry = "undo-network-change" if is_cause else "check-network-change"
-        entry = "undo-route-or-address" if is_cause and change.kind in ROUTING else entry
-        entry = "check-route" if not is_cause and change.kind == "routed" else entry
+        entry = "undo-route-or-address" if change.kind in ROUTING else "undo-network-change"
         values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
-        if is_cause and ended == inf and harm.ended < inf:
+        if ended == inf and harm.ended < inf:
             entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
             return make_remedy(entry, "network", values | {"time": clock(harm.ended)})
         return _undo_network(case.store, entry, "network", verdicts, values)
@@ -187,15 +172,13 @@ def _advise_connection(
     store: Store, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None, values: dict[str, str]
 ) -> Remedy:
     """Return the step for a connection of a resource or of the quorum device."""
-    change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
+    change = verdicts[0].change
     needs = [need for need in harm.needs if need.part == "traffic"]
     ports = values["ports"]
     peer = f" to {listing(needs[0].source.split())}" if needs[0].source else ""
     values["traffic"] = f"port {ports}{peer}" if ports else f"its connections{peer}"
     if needs[0].name == "icmp":
         values["traffic"] = f"ICMP (echo requests{peer} and their replies)"
-    if not is_cause:
-        return make_remedy("check-connection", "network", values)
     entry = "allow-traffic" if change.kind == "filtered" else "restore-connection"
     if change.target.startswith("/"):
         entry = "allow-traffic-in-file"
@@ -210,7 +193,7 @@ def _undo_network(
     store: Store, entry: str, about: str | Finding, verdicts: Sequence[Verdict], values: dict[str, str]
 ) -> Remedy:
     """Return the inverse command if one command is the cause and still in force; else the entry."""
-    standing = [one.change for one in verdicts if one.role == "cause" and one.end.at == inf]
+    standing = [one.change for one in verdicts if one.end.at == inf]
     if len({one.call for one in standing}) == 1:
         undo = invert_network_change(standing[0], entry)
         history = read_change_history(store)  # a rule that stays on one node would leave the links half open

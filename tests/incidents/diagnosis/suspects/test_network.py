@@ -46,7 +46,7 @@ def test_a_competing_change_or_a_silent_peer_leaves_candidates(tmp_path, nodes, 
     told = tell(tmp_path, ran(1997, "nft -f /etc/rules.nft"), *more, *lose_link(*nodes), files=write_corosync_conf())
     assert told.said("cause") == []
     assert len(told.said("candidate")) == 1 + len(more)
-    assert "Check whether a recent change blocks UDP port 5415" in told.steps
+    assert "revert" not in told.steps
 
 
 @pytest.mark.slow
