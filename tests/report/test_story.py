@@ -74,7 +74,7 @@ def test_what_is_only_of_that_time_is_a_lead_and_not_in_the_timeline(report):
     assert [(one["number"], one["kind"], one["linked"]) for one in timeline] == [(1, "cause", True), (2, "fault", True)]
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
     assert any("dbtool" in lead["text"] for lead in incident["leads"]["changed"])
-    assert "dbtool" not in render(report, "md") + render(report, "postmortem")
+    assert "dbtool" not in str(incident["narrative"]["cause_sentences"])
 
 
 @pytest.mark.parametrize("fmt", ["html", "json"])

@@ -129,11 +129,16 @@ def _describe_unit(report: IncidentReport, unit: StartingUnit) -> Prose:
     return join_sentences([state, add_citation(times, report.read_line(unit.proof))])
 
 
+def name_difference(lead: Lead) -> Prose:
+    """Return a difference between the nodes or between two boots, without any line of a file."""
+    return make_sentence(unmarked(describe_subject(lead.subject)))
+
+
 def describe_difference(report: IncidentReport, lead: Lead) -> Prose:
     """Return a difference between the nodes or between two boots, with the first lines that differ."""
     sentence = unmarked(describe_subject(lead.subject))
     if isinstance(lead.subject, ContentDiffers):  # the first line of such a file proves nothing, and may be a key
-        return make_sentence(sentence)
+        return name_difference(lead)
     if isinstance(lead.subject, LinesDiffer):
         lines = filter(None, map(report.read_line, lead.lines[:MAX_DIFFERING_LINES]))
         quotes = list_prose([*quote_line(line), *cite(line)] for line in lines)

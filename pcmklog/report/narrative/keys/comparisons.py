@@ -33,7 +33,8 @@ def add_comparison_entries(incident: Incident, report: IncidentReport, compariso
     if success := comparison.success:
         sentence = f"The last success was on {success.node} at {clock(success.at)}."
         opening.insert(0, write([sentence], success.proof, success.at))
-    closing = [write_lead(comparisons.describe_difference(report, lead), lead) for lead in comparison.differences]
+    # The values in a file's line are masked by the place of that line, so a sentence must not repeat the line.
+    closing = [write_lead(comparisons.name_difference(lead), lead) for lead in comparison.differences]
     if comparison.has_withheld_lines:
         closing.append(make_entry(comparisons.WITHHELD))
     changes = [write_lead(comparisons.describe_change(report, lead), lead) for lead in comparison.changes]
