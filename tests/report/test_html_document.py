@@ -54,7 +54,7 @@ def test_the_page_has_the_title_and_the_sections_of_the_document():
     report = sample_report(SAMPLES / FENCED)
     (account,) = list_accounts(Writer(report, "engineer", repeats_date=False))
     article = render(report, "html").partition('id="postmortem-1"')[2].partition("</article>")[0]
-    rows = ["of-cause", "of-impact", "of-state", "of-risks", "of-timeline", "of-evidence", "actions"]
+    rows = ["of-cause", "of-impact", "of-state", "of-risks", "of-timeline", "of-evidence", "of-comparisons", "actions"]
     assert re.findall(r'<div class="row ([\w-]+)">', article)[: len(rows)] == rows
     assert read_words(article.partition("<h2>")[2].partition("</h2>")[0]) == spell_plainly(account.title)
     for text in (account.impact, account.cause[0].text):

@@ -17,6 +17,7 @@ def reboot(at, *, is_ordered):
     lines = [
         (0, "systemd-logind[8]: System is rebooting."),
         (stop, "systemd[1]: Stopping Message broker..."),
+        (stop + 0.1, "broker[50]: closed the listener on 127.0.0.1:5672"),
         (stop + 0.29, "systemd[1]: broker.service: Deactivated successfully."),
         (stop + 0.3, "systemd[1]: Stopped Message broker."),
         (1, f"{CONTROLLER}Requesting local execution of stop operation for app on node1"),

@@ -38,11 +38,9 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyFound: (
         sides.find_request,
         statements.quote_rule,
-        commands.find_forced_reset,
-        commands.find_stopped_scope,
+        commands.find_end_by_host,
         commands.find_file_edit,
         commands.find_named_property,
-        commands.advise_on_unknown_stop,
         statements.quote_program,
         explain_undated_line,
         explain_listed_orphan,

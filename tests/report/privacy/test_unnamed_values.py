@@ -200,7 +200,7 @@ def test_no_report_or_copy_has_them_unless_secrets_are_asked_for(tmp_path):
     hidden, shown = (json.dumps(build_report(done, secrets=wanted, redact=None)) for wanted in (False, True))
     assert [secret for secret in secrets if secret in shown] == secrets
     assert not [secret for secret in secrets if secret in hidden + (tmp_path / "copy.tar").read_text()]
-    assert f'n1 contains \\"relay parent 3128 via={HIDDEN}' in hidden
+    assert f"relay parent 3128 via={HIDDEN}" in hidden
     assert "@value=cycle" in hidden
 
 

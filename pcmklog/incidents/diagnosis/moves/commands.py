@@ -24,7 +24,6 @@ from pcmklog.incidents.diagnosis.questions import (
     WhoStopped,
     WhyFound,
 )
-from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.subjects import is_operation, names_program
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Finding, Line
@@ -143,7 +142,12 @@ def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:
     return Link(tuple(claims))
 
 
-def find_forced_reset(case: Case, question: WhyFound) -> Link | None:
+def find_end_by_host(case: Case, question: WhyFound) -> Link | None:
+    """Return the act of the host with which a node or a resource ended, without the cluster having asked for it."""
+    return _find_forced_reset(case, question) or _find_stopped_scope(case, question)
+
+
+def _find_forced_reset(case: Case, question: WhyFound) -> Link | None:
     """Return the command that ends a machine at once, if it was run on a node just before that node went down."""
     typed = (
         one for window in _list_node_ends(case, question.finding) for one in read_typed_commands(case.store, *window)
@@ -176,7 +180,7 @@ def _list_node_ends(case: Case, finding: Finding) -> Iterator[tuple[float, float
             yield since, min(at, case.incident.began or inf) + SLACK_S, {lost.node}
 
 
-def find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
+def _find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
     """Return that systemd stopped the scope of a resource in a shutdown, if a monitor or a stop then failed."""
     finding = question.finding
     if not is_operation(finding) or finding.operation not in ("monitor", "stop", "demote") or finding.at is None:
@@ -202,21 +206,6 @@ def _list_scope_names(case: Case, resource: str, at: float) -> set[str]:
     parameters = (name for name in config.parameters if names_program(config.agent_type, name))
     programs = (posixpath.basename(config.parameters.text(name)) for name in parameters)
     return {resource, *list_program_names(config.agent_type), *programs}
-
-
-def advise_on_unknown_stop(case: Case, question: WhyFound) -> Link | None:
-    """Return the search for what stopped Corosync, if no fault, command or shutdown of the host shows that."""
-    finding, store = question.finding, case.store
-    is_stop = finding.variant == "stopped" and finding.code in load_footprints()["harms"]["corosync run"]
-    if not is_stop or finding.caused_by or finding.node is None or finding.at is None:
-        return None
-    acts = read_activities(store, finding.at - SESSION_S, finding.at + SLACK_S)
-    named = (one for one in acts if "corosync" in one.subject or is_command_of_kind(one.subject, "stops_cluster"))
-    if any(named) or find_host_shutdown(store, finding.node, finding.at):
-        return None
-    return Link(
-        remedies=(replace(make_remedy("find-stopper", finding.node, {"node": finding.node}), is_addition=True),)
-    )
 
 
 # ---------------------------------------------------------------------- what touched the cause

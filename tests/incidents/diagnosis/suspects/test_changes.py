@@ -63,8 +63,10 @@ def test_several_changes_are_candidates(tmp_path):
     assert not any("was changed" in text for text in told.said("cause"))
 
 
-def test_the_only_changed_parameter_is_set_back_although_the_error_does_not_name_it(tmp_path):
-    assert "--parameter-value /srv/alpha`" in tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *FAILED).steps
+def test_the_only_changed_parameter_is_only_suspected_if_the_error_does_not_name_it(tmp_path):
+    told = tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *FAILED)
+    assert "from /srv/alpha to gamma" in told.said("candidate")[0]
+    assert "--parameter-value" not in told.steps
 
 
 def test_a_start_that_each_monitor_refutes_is_not_a_good_one(tmp_path):

@@ -53,7 +53,8 @@ def test_a_job_of_unknown_content_is_not_suspected(tmp_path):
     assert "tidy" not in told.steps
 
 
-def test_a_job_that_takes_the_pid_file_needs_no_error(tmp_path):
+def test_a_job_that_takes_the_pid_file_is_only_suspected_without_an_error(tmp_path):
     shop = primitive("shop", "ocf:heartbeat:anything", {"pidfile": "/srv/pool/a.pid"})
     told = tell(tmp_path, *fail_after("find /srv/pool -mtime +7 -delete"), resources=shop)
-    assert "no longer touches /srv/pool/a.pid" in told.steps
+    assert "/srv/pool/a.pid" in told.said("candidate")[0]
+    assert "/srv/pool" not in told.steps
