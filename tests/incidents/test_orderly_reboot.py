@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.report import render
 from tests.support.shop import analyze_shop, boot, controller, corosync, join, result, start_shop, startup, stop
+from tools.golden import render_screen
 
 DOWN = [
     *((at, "n2", "cron[9]: tick") for at in range(20, 90)),  # more than an excerpt
@@ -32,7 +32,7 @@ def test_a_reboot_is_planned_and_told_briefly(tmp_path):
     assert "down for 5 seconds" in entry["text"]
     assert "n1 was rebooted cleanly" in entry["text"]
     assert report["postmortem"]["result"] == "The cluster recorded no failure"
-    assert "What was checked" not in render(report, "text")
+    assert "What was checked" not in render_screen(report)
 
 
 def test_a_node_that_stays_off_is_a_fault(tmp_path):

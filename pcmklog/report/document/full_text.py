@@ -192,8 +192,7 @@ def _write_one_of_several(account: Account, *, is_first: bool, details: bool) ->
 
 def _write_background(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
     postmortem, report = writer.postmortem, writer.report
-    work = postmortem.get("planned_work", [])
-    yield from background.write_work(writer, work if details else background.select_irregular(work))
+    yield from background.write_work(writer, postmortem.get("planned_work", []))
     yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
     if not excerpt.is_listed_excerpt(writer):
         yield from background.write_line_meanings(writer)

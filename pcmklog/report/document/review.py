@@ -15,11 +15,9 @@ from pcmklog.report.log_excerpt.excerpt import (
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.narrative.keys.types import Note
-from pcmklog.report.narrative.parts import background, environment, guidance, lacks, no_incident, nodes, proof
+from pcmklog.report.narrative.parts import background, environment, lacks, no_incident, nodes, proof
 from pcmklog.report.narrative.parts.actions import write_review_actions
 from pcmklog.report.notes import authored
-
-MAX_ROWS_IN_SUMMARY = 40
 
 
 def build_review(writer: Writer) -> Document:
@@ -67,8 +65,6 @@ def write_review(writer: Writer, *, is_complete: bool, has_requests: bool = True
         yield from background.write_risks(writer)
         yield from _write_scope_and_steps(writer)
         yield from _write_closing(writer, has_requests=has_requests)
-    elif no_incident.is_only_planned_work(writer):
-        yield from _close_planned_work(writer)
     else:
         yield from _write_excerpt_steps(writer) if has_account(writer) else _write_scope_and_steps(writer)
         yield from _write_closing(writer, has_requests=has_requests, has_nodes=not has_account(writer))
@@ -89,19 +85,12 @@ def _write_observations(writer: Writer, *, is_complete: bool) -> Iterator[Block]
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []), has_steps=is_complete)
     if is_complete or facts.is_excerpt(writer.report):
         yield from background.write_stops(writer)
-    yield from proof.write_other_events(writer) if is_complete else _write_short_timeline(writer)
+    repeats_excerpt = is_listed_excerpt(writer) and not writer.noted.get("events")
+    if is_complete or not repeats_excerpt:
+        yield from proof.write_other_events(writer)
     yield from proof.write_case_evidence(writer)
     yield from background.write_expected(writer)
     yield from background.write_responses(writer)
-
-
-def _write_short_timeline(writer: Writer) -> list[Block]:
-    """Return the timeline, unless it would repeat the lines of an excerpt or fill the terminal."""
-    if is_listed_excerpt(writer) and not writer.noted.get("events"):
-        return []
-    if len(writer.postmortem.get("other_events", ())) > MAX_ROWS_IN_SUMMARY:
-        return guidance.refer_to_timeline(writer)
-    return proof.write_other_events(writer)
 
 
 def _write_scope_and_steps(writer: Writer) -> Iterator[Block]:
@@ -129,13 +118,3 @@ def _write_closing(writer: Writer, *, has_requests: bool, has_nodes: bool = True
         minor = [note for note in writer.postmortem["notes"] if note["severity"] == "info"]
         yield from background.write_notes(writer, headings.ALSO_NOTED, select_new_notes(writer, minor))
         yield from nodes.write_node_remarks(writer) if has_nodes else ()
-
-
-def _close_planned_work(writer: Writer) -> Iterator[Block]:
-    """Yield the short end of a summary of logs that need no action."""
-    yield from background.write_limits(writer, background.select_unusual_limits(writer))
-    yield from _write_remarks_and_doubts(writer)
-    if any(row["kind"] != "clock" for row in facts.get_rows(writer.report, "lacks")):
-        yield from background.write_needed(writer)
-    yield from background.mention_risks(writer)
-    yield from guidance.write_hint(writer, guidance.IF_FAILED_ANYWAY)

@@ -53,13 +53,6 @@ def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:
     ]
 
 
-def select_irregular(work: Sequence[WorkEntry]) -> list[WorkEntry]:
-    """Return the same for an engineer, who also needs the finished work that deviated from its procedure."""
-    return [
-        entry for entry in work if not entry["is_minor"] and (entry["outcome"] == "unfinished" or entry["deviations"])
-    ]
-
-
 def write_stops(writer: Writer) -> Iterator[Block]:
     """Yield the stops that are neither an incident nor part of planned work."""
     for heading, entries in list_stop_sections(writer.postmortem):

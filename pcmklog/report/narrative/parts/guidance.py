@@ -7,15 +7,12 @@ from pcmklog.report.blocks.model import (
     Block,
     Text,
     make_paragraphs,
-    make_section,
     plain,
 )
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.words import join_first
 
-LONG_TIMELINE = "The logs have too many events for this summary. To list them, run `pcmklog timeline`."
 IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
 EVERY_EVENT = "For every event, run `pcmklog timeline`."
 MORE_COMPARISONS = "For more comparisons, run `pcmklog evidence`."
@@ -57,11 +54,6 @@ def refer_to_commands(writer: Writer, accounts: Sequence[Account]) -> list[Block
 def write_hint(writer: Writer, hint: str) -> list[Block]:
     """Return one of the sentences above as a remark."""
     return make_paragraphs(writer.read_markup(hint), tone="quiet")
-
-
-def refer_to_timeline(writer: Writer) -> list[Block]:
-    """Return the part "Timeline" for logs whose events would fill the terminal."""
-    return make_section(headings.TIMELINE, make_paragraphs(writer.read_markup(LONG_TIMELINE)))
 
 
 def count_omitted_incidents(count: int) -> list[Block]:

@@ -141,12 +141,3 @@ def _has_open_work(writer: Writer) -> bool:
     """Return whether a change is still in effect, or a service stopped for a reason other than planned work."""
     is_unfinished = any(entry["outcome"] == "unfinished" for entry in writer.postmortem.get("planned_work", ()))
     return is_unfinished or not all(entry.get("is_of_work") for entry in writer.postmortem.get("other_stops", ()))
-
-
-def is_only_planned_work(writer: Writer) -> bool:
-    """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
-    postmortem, report = writer.postmortem, writer.report
-    work = postmortem.get("planned_work", [])
-    is_open = _has_open_work(writer) or "steps" in writer.noted
-    has_more = postmortem["summary"] or is_open or facts.get_section(report, "window") or facts.is_excerpt(report)
-    return postmortem["mood"] == "healthy" and bool(postmortem["planned"] or work) and not has_more
