@@ -52,9 +52,11 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
     if not subject.is_operation:
         finding = subject.finding
         lines = read_run(store, subject, finding.node or "", subject.since, subject.until)
-        # A daemon is respawned at once, and the lines of its successor say nothing about the failure.
-        successors = {line.pid for line in lines if line.program == finding.daemon} - {finding.pid, None}
-        return [line for line in lines if finding.pid is None or line.pid not in successors]
+        # A daemon is respawned at once, and the lines of its successor say nothing about the failure.  An earlier line
+        # with another PID is no such sign, because Corosync forks during its startup.
+        earlier = {line.pid for line in lines if line.ts < int(subject.until - AFTER_S)}
+        own = {finding.pid, None, *earlier}
+        return [line for line in lines if finding.pid is None or line.program != finding.daemon or line.pid in own]
     lines = _select_own(Concern(store, subject).list_lines())
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
 
