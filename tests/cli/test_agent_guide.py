@@ -87,9 +87,10 @@ def test_the_brief_evidence_cites_a_quoted_line_once(run, database):
 def test_the_size_that_a_cut_summary_suggests_shows_all_sections(run, database):
     cut = run("evidence", database, "--brief", "--size", SMALLEST).stdout
     assert len(cut.encode()) <= SMALLEST
-    assert "systemctl unmask squid" not in cut
+    assert "Omitted sections: Evidence." in cut
     whole = run("evidence", database, "--brief", "--size", re.search(r"--size (\d+)", cut)[1]).stdout
     assert "systemctl unmask squid" in whole
+    assert "\nEvidence\n" in whole
     assert not re.search(r"--size \d", whole)
 
 

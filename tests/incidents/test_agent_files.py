@@ -18,7 +18,7 @@ NO_SOCKET = "Invalid interface name [eth0]: Cannot open netlink socket: Address 
     [
         ("Invalid parameter", f"{AGENT}: 550: Syntax error: end of file unexpected", f"{AGENT} is damaged"),
         ("Invalid parameter", f"{AGENT}: line 9: syntax error near unexpected token `fi'", f"{AGENT} has a syntax"),
-        ("Invalid parameter", f"{AGENT}: 69: .: cannot open {LIBRARY}: No such file", "reads, is missing"),
+        ("Invalid parameter", f"{AGENT}: 69: .: cannot open {LIBRARY}: No such file", "reads, was missing"),
         ("Not installed (IPaddr2: No such file or directory)", "", f"{AGENT} is not installed"),
         ("Not configured", NO_SOCKET, "could not open a netlink socket"),
     ],

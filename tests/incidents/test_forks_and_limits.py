@@ -35,7 +35,7 @@ def test_the_first_screen_names_the_fault(name, told, untold):
     assert untold not in screen_of(path)
 
 
-def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
+def test_a_unit_that_starts_with_a_series_of_kills_is_only_quoted(tmp_path):
     lines = ["10 n1 systemd[1]: Started tidy.service - Tidy up."]
     lines += (
         f"{at} n1 pacemakerd[99]:  warning: pacemaker-attrd[1{at}] terminated with signal 9 (Killed)"
@@ -43,8 +43,8 @@ def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
     )
     (tmp_path / "messages").write_text("".join(f"Jan  1 08:55:{line}\n" for line in lines))
     screen = render_screen(sample_report(tmp_path))
-    assert "tidy.service was started" in cut_section(screen, "Not established")
-    assert screen.index("Not established") < screen.index("\nThe lines")
+    assert 'Started tidy.service - Tidy up." [other program]' in cut_section(screen, "The lines")
+    assert screen.count("tidy.service") == 1
 
 
 @pytest.mark.parametrize(

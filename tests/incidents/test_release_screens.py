@@ -17,10 +17,10 @@ pytestmark = pytest.mark.slow
         ("newer-cib-pushed", ["rejected a CIB", "pushed CIB", "on prod-a", "only 3.16.1"], "systemctl start"),
         ("schema-dropped", ["app is down because", "schema pacemaker-next", '"pacemaker-3.9"'], "--live-check"),
         ("schema-dropped-rolling", ["on n2 no longer supports", "on n1: cibadmin --modify"], "cib.xml.sig"),
-        ("upgrade-lost-program", ["ord-pg was down for 27 seconds", "upgrade of db-sued"], "no downtime"),
+        ("upgrade-lost-program", ["ord-pg was down for 27 seconds", "3.0.0 instead of 2.1.5"], "no downtime"),
         ("back-with-older-release", ["g3 came back with Pacemaker 2.1.5"], "half done"),
         ("rolled-back", ["vip is down because", "to 2.1.5 on n1 and n2", "cib.xml.sig"], "old image"),
-        ("schema-repaired-twice", ["schema pacemaker-next", "has since started on n1"], "cib.xml.sig"),
+        ("schema-repaired-twice", ["schema pacemaker-next", "both nodes are online"], "cib.xml.sig"),
         ("schema-upgrade-too-early", ["the DC n2 has an older version", "on n2 to 3.0.0"], "did not match"),
     ],
 )

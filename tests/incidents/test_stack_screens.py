@@ -171,7 +171,7 @@ def test_the_invariants_notice_their_breach():
         ("corosync-hung", "pop1 went down uncleanly or hung", "uncleanly at"),
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
         ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall.* its package", "whether the change"),
-        ("agent-package-upgraded", "site-agents was changed .* spool_dir .* site-agents:all 1.4 2.0", "Reinstall"),
+        ("agent-package-upgraded", "site-agents was changed .* site-agents:all 1.4 2.0 .* spool_dir", "Reinstall"),
         (
             "fenced-by-unseen-peer",
             "What happened:.* pcmk-1 had no quorum .*Impact:",

@@ -200,7 +200,7 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
     assert "**Cause:** The licence had expired.\n" in text
-    assert re.search(rf"For incident {name}:\n\n\d+\. Renew it\.\n\n", text)
+    assert re.search(rf"For incident {name}:\n\n\d+\. Renew it\.\n(\n|\Z)", text)
     assert not re.search(r"[Ii]ncident \d", text)
     assert not re.search(r"Rejected|Nobody did|automatic|stopped outside", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []

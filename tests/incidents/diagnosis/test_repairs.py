@@ -149,8 +149,10 @@ def test_nothing_is_undone_once_the_link_is_up_again_under_the_change(tmp_path, 
         *form_ring(2091, "n1", "1", " left: 2"),
     ]
     told = tell(tmp_path, *lose_link(*commands), *shutdown, files=write_corosync_conf())
-    assert f"ops ran: {commands[0]}" in told.said("cause")
-    assert "The link was up again at 10:33:4" in told.steps
+    is_proven = "DROP" in commands[0]  # the other commands only coincide with the loss of the link
+    assert f"ops ran: {commands[0]}" in told.said("cause" if is_proven else "before")
+    assert bool(told.said("cause")) == is_proven
+    assert ("The link was up again at 10:33:4" in told.steps) == is_proven
     assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", 'change that "'))
 
 

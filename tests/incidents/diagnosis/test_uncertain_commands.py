@@ -101,10 +101,11 @@ def test_a_restore_begins_with_a_test_that_the_path_is_gone(tmp_path):
     assert steps.index("namei -l /srv/shop/data") < steps.index("from a backup")
 
 
-def test_a_removal_that_no_error_confirms_leads_to_the_test_alone(tmp_path):
-    steps = fail(tmp_path, ran(900, REMOVAL)).steps
-    assert "namei -l /srv/shop/data" in steps
-    assert "from a backup" not in steps
+def test_a_removal_that_no_error_confirms_leads_to_no_restore(tmp_path):
+    told = fail(tmp_path, ran(900, REMOVAL))
+    assert "was removed" in " ".join(told.said("candidate"))
+    assert "/srv/shop/data" not in told.steps
+    assert "from a backup" not in told.steps
 
 
 @pytest.mark.slow

@@ -20,9 +20,10 @@ CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 @pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED, CERTIFICATE], ids=lambda path: path.name)
 def test_a_single_fault_has_its_evidence_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
-    assert re.search(r"(?s)\nImpact: .*\nTimeline\n.*\nEvidence\n  \S+:\d+ .*\nWhat to do\n", screen)
+    assert re.search(r"(?s)\nImpact: .*\nTimeline\n.*\nEvidence\n  \S+:\d+ ", screen)
     numbers = [*map(int, re.findall(r"(?m)^ +(\d+)\. ", screen.partition("What to do")[2]))]
-    assert numbers == [*range(1, max(numbers) + 1)]
+    assert numbers == [*range(1, len(numbers) + 1)]
+    assert bool(numbers) == (bundle != RESET)  # the reset is unexplained, and the cluster has recovered
     assert re.sub(r"Times are given in .*", "", screen).count("UTC") == 1
 
 

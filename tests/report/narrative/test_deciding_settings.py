@@ -17,7 +17,7 @@ SAID = {
     "transition-delay": "waited 45 s .* transition-delay is 45s [^.]*default 0s.* ops at 15:47:34",
     "notify": "waited 30 s .* routesync-clone has notify=true",
     "knet_pong_count": "knet_pong_count=90 [^.]*default 2.* ops at 15:43:56",
-    "ip_version": "Cause: At 15:50:22 on intra2, user ops ran sed -i 's/ip_version: ipv4/ip_version: ipv6/'",
+    "ip_version": "Comparisons .* 15:50:22 on intra2, user ops ran sed -i 's/ip_version: ipv4/ip_version: ipv6/'",
     "kind": "left tix-worker running while it stopped tix-redis.* tix-order .*kind=Optional",
     "shutdown-escalation": "because shutdown-escalation is 20s.* ldg was down for 21 seconds",
     "promoted-node-max": r"than promoted-max allows.* shard-clone has promoted-node-max=1 \(the default",

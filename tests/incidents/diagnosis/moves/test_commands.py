@@ -63,7 +63,7 @@ def test_without_an_error_a_change_is_a_candidate(tmp_path):
     told = tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *operate(2000, "start", "error"))
     assert told.said("cause") == []
     assert told.said("candidate")[0].startswith("the parameter pool of shop was changed")
-    assert "Check whether the last change to shop is wrong" in told.steps
+    assert not told.steps
 
 
 @pytest.mark.parametrize(

@@ -27,5 +27,7 @@ DIED = [result(1000, "start", "ok"), result(2000, "monitor", "not running")]
 def test_the_step_names_the_file_and_what_it_must_return(tmp_path, monkeypatch, provider, lines, demand):
     monkeypatch.setattr(diagnosis, "CIB", diagnosis.CIB.replace('"systemd"', f'"ocf" provider="{provider}"'))
     step = report_of(tmp_path, *lines)["verdict"]["next"]
-    assert ("on every node so that" in step) == bool(demand)
-    assert not demand or f"/site/widgetd on every node so that its {demand}" in step
+    if demand:
+        assert f"/site/widgetd on every node so that its {demand}" in step
+    else:
+        assert step is None

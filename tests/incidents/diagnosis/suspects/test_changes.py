@@ -32,10 +32,11 @@ def test_only_a_plain_substitution_has_an_inverse(command, inverse):
 
 def test_the_only_edit_is_taken_back_on_all_nodes_that_have_it(tmp_path):
     files = {f"{node}/etc/widgetd/main.conf": "mode loose\n" for node in ("n1", "n2")}
-    told = tell(tmp_path, *STARTED, ran(500, EDIT, "n1"), ran(501, EDIT), *FAILED, files=files)
+    failed = operate(2000, "start", "error", 'widgetd[700]: fatal: invalid value "loose" in /etc/widgetd/main.conf')
+    told = tell(tmp_path, *STARTED, ran(500, EDIT, "n1"), ran(501, EDIT), *failed, files=files)
     assert any('"mode strict" became "mode loose"' in text for text in told.said("cause"))
     assert "/etc/widgetd/main.conf on n1 and n2" in told.steps
-    assert told.steps.index("'s|mode loose|mode strict|' /etc/widgetd/main.conf`") < told.steps.index("--cleanup")
+    assert told.steps.index("s|mode loose|mode strict|' /etc/widgetd/main.conf`") < told.steps.index("--cleanup")
 
 
 @pytest.mark.slow
@@ -75,13 +76,18 @@ def test_a_start_that_each_monitor_refutes_is_not_a_good_one(tmp_path):
         for second in (2000, 2020, 2040)
         for one in (*operate(second, "start", "ok"), line(second + 14, REFUSAL), fail_monitor(second + 15, "error"))
     )
-    assert "--parameter-value /srv/alpha`" in tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *flaps).steps
+    told = tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *flaps)
+    assert "from /srv/alpha to gamma" in told.said("candidate")[0]
+    assert "--parameter-value" not in told.steps
 
 
-def test_an_upgrade_of_its_package_is_the_cause(tmp_path):
+def test_an_upgrade_of_its_package_is_only_suspected(tmp_path):
     history = "".join(f"2026-11-02 10:10:00 upgrade {name}:amd64 1.0-1 2.0-1\n" for name in ("widgetd", "vim"))
     told = tell(tmp_path, *STARTED, *FAILED, files={"n2/var/log/dpkg.log": history})
-    assert "Reinstall the previous version of widgetd on n2" in told.steps
+    (candidate,) = told.said("candidate")
+    assert candidate.startswith("the package widgetd was changed on n2")
+    assert not told.said("cause")
+    assert not told.steps
 
 
 def test_the_edit_before_a_failed_start_of_corosync_is_taken_back(tmp_path):
@@ -119,18 +125,13 @@ def test_a_shortened_timeout_is_set_back(tmp_path, earlier):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("resources", "commands"),
-    [
-        (SHOP, ["`grep -rnswIF -e eu-west /etc`"]),
-        (
-            primitive("shop", "systemd:nginx"),
-            ["`grep -rnswIF -e eu-west /etc/nginx`", "`nginx -t`", "Compare the files with those on n1"],
-        ),
-    ],
+    ("resources", "log"),
+    [(SHOP, None), (primitive("shop", "systemd:nginx"), "/var/log/nginx/error.log")],
     ids=["unknown", "known"],
 )
-def test_without_a_change_the_step_searches_the_configuration(tmp_path, resources, commands):
+def test_without_a_change_the_only_step_collects_a_known_log(tmp_path, resources, log):
     program = "nginx" if "nginx" in resources else "widgetd"
     failed = operate(2000, "start", "error", f'{program}[700]: fatal: zone "eu-west" is rejected')
     told = tell(tmp_path, *operate(100, "start", "ok", node="n1"), *failed, resources=resources)
-    assert all(command in told.steps for command in commands), told.steps
+    assert "eu-west" not in told.steps
+    assert log in told.steps if log else not told.steps

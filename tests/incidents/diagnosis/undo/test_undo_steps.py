@@ -81,10 +81,9 @@ def test_a_package_is_installed_in_the_version_of_the_peers_list(tmp_path):
 
 
 def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
-    steps = advise(
-        tmp_path, ran(500, "sed -i 's/login Xq7vT2k/login Zr9wK4m/' /etc/widgetd/db.inc"), error="handshake rejected"
-    )
-    assert "Revert the change to /etc/widgetd/db.inc" in steps
+    edit = ran(500, "sed -i 's/login Xq7vT2k/login Zr9wK4m/' /etc/widgetd/db.inc")
+    steps = advise(tmp_path, edit, error="syntax error in /etc/widgetd/db.inc:3")
+    assert "Correct or remove line 3 of /etc/widgetd/db.inc on n2" in steps
     assert "Xq7vT2k" not in steps
 
 
