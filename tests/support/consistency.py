@@ -8,7 +8,7 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.report.narrative.impact import NO_OUTAGE
 from pcmklog.state.resources.tables import FAULTS
 from tests.support.chart_invariants import list_chart_faults
-from tests.support.down_invariants import list_untold_outages
+from tests.support.down_invariants import ALL_CLEAR, list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
 from tests.support.sequence_invariants import list_sequence_contradictions
@@ -211,7 +211,7 @@ def _denied_downtime(report):
 
 def _unearned_all_clear(report):
     grave = [finding["code"] for finding in report["findings"] if finding["severity"] in {"critical", "error"}]
-    if grave and re.match(r"No (known )?faults? found", report["verdict"]["summary"]):
+    if grave and ALL_CLEAR.match(report["verdict"]["summary"]):
         yield f"gives the all-clear beside {grave[0]}"
 
 

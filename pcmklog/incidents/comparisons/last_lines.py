@@ -57,8 +57,13 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
         earlier = {line.pid for line in lines if line.ts < int(subject.until - AFTER_S)}
         own = {finding.pid, None, *earlier}
         return [line for line in lines if finding.pid is None or line.program != finding.daemon or line.pid in own]
-    lines = _select_own(Concern(store, subject).list_lines())
+    lines = [line for line in _select_own(Concern(store, subject).list_lines()) if not _is_of_probe(line, subject)]
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
+
+
+def _is_of_probe(line: LogLine, subject: Subject) -> bool:
+    """Return whether Pacemaker relayed a line from the probe that preceded a failed start or stop."""
+    return line.program.endswith("_monitor_0") and subject.finding.operation in ("start", "stop")
 
 
 def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> list[LogLine]:

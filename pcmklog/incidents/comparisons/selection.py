@@ -96,6 +96,9 @@ def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
         line = lead.subject.line
         if line.proof in changes or list_message_words(line.message) in shown or _is_effect(line, comparison):
             continue
+        earlier = (one for one in leads.find_histories(line) if one.first_ts < comparison.at - NEAR_BEFORE_S)
+        if len({history.node for history in earlier}) > 1:  # several nodes logged it while all was well
+            continue
         is_related = _shares_name(lead, comparison)
         if _is_of_failure(lead, line, comparison) if is_related else _coincides(line, leads, comparison):
             yield line

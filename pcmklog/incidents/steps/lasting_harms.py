@@ -9,6 +9,7 @@ from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import ServiceEndState
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.sentences import capitalize_clause
@@ -32,7 +33,6 @@ WAY_BACK = (
 )
 SECOND_COPY_BY_KIND = {"address": "second-address", "mount": "second-mount"}
 """The catalogue entries that find and end a second copy, by what the resource provides."""
-ACTIVE_TWICE = "RSC806"
 WITHOUT_DATA = ("address", "connectivity", "interface")
 CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
@@ -96,7 +96,8 @@ def list_doubled_data(store: Store, report: IncidentReport) -> Iterator[Harm]:
     faults = [finding for finding in report.findings if finding.severity in GRAVE and finding.resources]
     if not (faults and report.diagnosis):
         return
-    doubled = [name for fault in faults if fault.code == ACTIVE_TWICE for name in fault.resources]
+    codes = load_finding_roles()["active_twice"]
+    doubled = [name for fault in faults if fault.code in codes for name in fault.resources]
     # A failed probe supersedes the finding of that rule, but the scheduler's message is still in the logs.
     for event in store.events("resource.active_twice"):
         name = strip_instance(event.fields.get("rsc", ""))

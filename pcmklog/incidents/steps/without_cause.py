@@ -28,6 +28,7 @@ PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-servi
 BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already, or that show what has recovered."""
 INQUIRIES = ("Find out ", "Check ", "Look ")
+FIND_CYCLE = "find-ordering-cycle"
 SIGKILL = "code=killed, status=9/KILL"
 COMMAND_BY_TOOL = {
     **dict.fromkeys(("crm_mon", "pcs status", "crm status", "clustat", "ha-manager status"), "show-status"),
@@ -48,6 +49,7 @@ def is_inquiry(step: AdviceStep, fault: Finding | None, *, is_over: bool) -> boo
     is_past = is_over or code in (*graph.node_losses, *graph.node_ends, *graph.link_losses, *graph.pauses)
     is_safeguard = code in (*graph.of_copies, *graph.failed_fencings, *graph.lingering)
     collects = not {*SYSTEM_LOG, *KERNEL_LOG, *CLUSTER_LOG}.isdisjoint(step.commands)
+    is_safeguard = is_safeguard or FIND_CYCLE in step.commands  # a cycle would break the next boot too
     return is_past and step.effect == "reads" and step.text.startswith(INQUIRIES) and not (is_safeguard or collects)
 
 

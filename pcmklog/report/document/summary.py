@@ -93,6 +93,7 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
         yield from proof.write_case_doubts(writer)
     yield from custom_rules.write_custom_findings(writer, advised)
     yield from () if main.has_noted_impact else other_incidents.summarize_interruptions(writer)
+    yield from () if main.narrative["began_with_failback"] else background.write_responses(writer)
     yield from proof.write_other_fencings(writer)
     yield from background.write_work(writer, background.select_unfinished(writer.postmortem.get("planned_work", [])))
     yield from background.write_notes(writer, headings.ALSO_NOTED, _select_notes(writer, writer.postmortem["notes"]))

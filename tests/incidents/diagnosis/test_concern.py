@@ -56,7 +56,7 @@ def test_an_error_of_the_probe_that_the_start_repeats_is_the_cause(tell):
 def test_what_the_probe_prints_too_is_not_the_failure(tell):
     text = "RTNETLINK answers: Invalid argument"
     report = tell(*probe(204.5, relay("db_monitor_0", text)), *move(), (208.01, "n2", relay("db_start_0", text)))
-    assert "RTNETLINK" not in read_summary(report)
+    assert "RTNETLINK" not in blame(report)
 
 
 @pytest.mark.parametrize("said", [f"shopd(db)[950]: ERROR: {MISSING}", relay("db_stop_0", MISSING)])
