@@ -84,7 +84,8 @@ def _has_open_cause(report: IncidentReport) -> bool:
 def _is_only_error(claim: AnyClaim) -> bool:
     if isinstance(claim, Found):
         return is_operation(claim.finding)
-    return isinstance(claim, ProgramLogged) or is_meaning_of_line(claim)
+    reads_exit_status = isinstance(claim, Concluded) and claim.kind == "diverged"
+    return reads_exit_status or isinstance(claim, ProgramLogged) or is_meaning_of_line(claim)
 
 
 def _may_follow_change(report: IncidentReport) -> bool:
