@@ -186,8 +186,11 @@ def test_a_stated_goal_is_an_instruction():
     assert step.text.startswith("If it hangs, restart the cluster on b")
 
 
-def test_a_withheld_step_has_its_conditions_in_sentences_of_their_own(tmp_path):
+def test_a_withheld_step_has_all_its_conditions_before_the_recovery(tmp_path):
     state = read_final_state(load_store(tmp_path)).with_nodes({"a": "member", "b": "booted"})
     hazards = [Hazard("dlm"), Hazard("nodelists", ("b",))]
     text = plan(replace(state, hazards=hazards), START_B).actions[-1].step.text
-    assert [sentence.split()[0] for sentence in text.split(". ")[:3]] == ["Wait", "Also", "After"]
+    conditions, recovery, *_ = text.split(". ")
+    assert "checked the lockspaces" in conditions
+    assert "every file lists the nodes" in conditions
+    assert recovery.startswith("After that")
