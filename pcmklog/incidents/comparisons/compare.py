@@ -104,8 +104,8 @@ def _list_open_failures(report: IncidentReport) -> list[Finding]:
 
 def add_diagnosis(store: Store, focus: Focus, report: IncidentReport) -> Focus:
     """Return the focus with the failure and the errors that the diagnosis found to matter most."""
+    unexplained = _list_open_failures(report)[:1]
     main: Sequence[Finding | None] = unexplained or (report.prolonging, report.headline.finding, report.root)
-    main = unexplained or [report.prolonging, report.headline.finding, report.root]
     fallback = identify_other_fault(unexplained[0] if unexplained else report.root)
     failures = list_failures(store, main, unexplained or report.findings, fallback)
     if not failures:
