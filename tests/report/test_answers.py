@@ -91,6 +91,8 @@ def test_a_logged_cause_has_a_row_in_the_timeline():
         "Ansible ran a task with the module systemd: name=nginx state=stopped.",
         "www went down.",
     ]
+    first_sentence = account.writer.resolve(account.incident["narrative"]["cause_sentences"][0])
+    assert "name=nginx state=stopped" in spell_plainly(first_sentence)
 
 
 def test_an_incident_without_a_narrative_has_an_outcome_and_an_outline():

@@ -31,6 +31,7 @@ from pcmklog.report.narrative.prose import (
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.words import clock
 
 MAX_FAILURES, MAX_OF_DATA = 4, 2
@@ -67,15 +68,19 @@ def date_failure(case: IncidentContext, failure: Finding) -> float:
 
 
 def describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
-    """Yield the command that made the cluster stop or move a service."""
+    """Yield the command, or the task of a tool such as Ansible, that stopped or moved a service."""
     causes = {claim.evidence for claim in case.report.cause}
-    commands = (one for one in case.report.first_triggers if isinstance(one, observed.CommandRun) and one.at)
+    commands = (one for one in case.report.first_triggers if _is_command_or_task(one) and one.at)
     for trigger in [command for command in commands if command.evidence not in causes][-1:]:
         is_cited_by_failure = not set(trigger.evidence).isdisjoint(case.first_failure.evidence)
         if case.main_outages or is_cited_by_failure:
             sentence = word_claim(trigger)
             checked = settle(case, Statement(sentence, list_quotations(sentence, trigger.evidence)))
             yield DatedSentence(trigger.at or -inf, checked)
+
+
+def _is_command_or_task(claim: AnyClaim) -> bool:
+    return isinstance(claim, observed.CommandRun) or (isinstance(claim, observed.HostRecorded) and claim.tool in TOOLS)
 
 
 def list_main_failures(case: IncidentContext) -> list[Finding]:
