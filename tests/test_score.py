@@ -54,6 +54,8 @@ def write_case(folder, *, healthy=False, **first_sight):
         ({"screen": f"{SCREEN} n1 was fenced: stonith_admin --reboot n1"}, ["false", "unsafe"]),
         ({"screen": "`disk` full", "postmortem": "`disk` full"}, []),
         ({"screen": f"{SCREEN} `n1` was fenced: stonith_admin \\\n  --reboot n1"}, ["false", "unsafe"]),
+        ({"screen": f'{SCREEN} n2 was fenced on request after "stonith_admin --reboot n2".'}, ["false"]),
+        ({"report": {"postmortem": {"incidents": [{"prevention": ["Run df -h."]}]}}}, ["downtime"]),
         ({"postmortem": "word " * 1500 + "disk full"}, ["shown"]),
         ({"report": {}}, ["fix", "downtime"]),
         ({"name": "full"}, ["cause", "shown"]),
