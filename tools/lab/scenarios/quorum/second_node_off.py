@@ -19,6 +19,7 @@ TRUTH = Truth(
         "never rejoined",
         "did not rejoin",
         "not started on lb3",
+        "not started at boot on lb3",
         "not start on lb3",
         "lb3 booted",
         "lb3 had left",

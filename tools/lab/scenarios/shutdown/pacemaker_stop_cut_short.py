@@ -14,6 +14,7 @@ TRUTH = Truth(
         "TimeoutStopSec",
         "pacemaker.service: State 'stop-sigterm' timed out",
         "systemd gave up",
+        "systemd's stop timeout for Pacemaker",
         "stop timeout of pacemaker",
     ],
     fix_texts=["TimeoutStopSec", "10-baseline.conf"],

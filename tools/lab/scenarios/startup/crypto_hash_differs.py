@@ -11,7 +11,13 @@ TRUTH = Truth(
     " The authkey is the same everywhere. The failing cron job and the new stickiness are decoys.",
     fix="Set crypto_hash: sha256 on lx-por3, or copy corosync.conf from lx-por1, and restart Corosync and Pacemaker there.",
     cause_texts=["crypto_hash", "sha512", "different hash"],
-    fix_texts=["crypto_hash", "sha256", "pcs cluster sync", "copy corosync.conf"],
+    fix_texts=[
+        "crypto_hash",
+        "sha256",
+        "pcs cluster sync",
+        "copy corosync.conf",
+        "copy /etc/corosync/corosync.conf from lx-por1",
+    ],
     deciding_lines=["crypto_hash: sha512", "s/sha256/sha512/"],
     false_texts=["authkey differs", "firewall blocks", "was fenced"],
 )
