@@ -2,10 +2,15 @@
 
 import pytest
 
+from pcmklog.incidents.comparisons.changes.value import CommandRan, Link, RankedChange
+from pcmklog.incidents.comparisons.comparison import Comparison, OtherVersion
 from pcmklog.incidents.comparisons.last_lines import pair_other_values, select_last_lines
+from pcmklog.incidents.comparisons.lead import Lead
+from pcmklog.incidents.comparisons.selection import select_changes
 from pcmklog.incidents.comparisons.similarity import find_other_value
 from pcmklog.model import Line
 from pcmklog.report import render
+from pcmklog.state.host.actions.activities import Activity
 from pcmklog.state.host.logs.lines import LogLine
 from tests.support.diagnosis import line, report_of, start
 from tests.support.documents import fold
@@ -39,6 +44,21 @@ def test_no_line_is_marked_without_a_good_run():
 def test_the_first_error_is_kept_before_a_long_shutdown():
     closing = [f"closing {word}" for word in ("pool", "cache", "index", "journal", "socket", "queue", "timer")]
     assert mark(make_lines("cannot read the key", *closing)) == ["cannot read the key", *closing[2:]]
+
+
+@pytest.mark.parametrize(
+    ("link", "has_other_version", "is_shown"),
+    [("subsystem", True, False), ("subsystem", False, True), ("error", True, True)],
+)
+def test_a_change_needs_a_link_if_the_runs_used_different_software(link, has_other_version, is_shown):
+    command = Activity(5.0, "n1", "command", "ops", "ln -s /opt/a /opt/b", Line(1, 1))
+    change = RankedChange(at=5.0, node="n1", act=CommandRan(command.subject), proof=command.proof, link=Link(link))
+    comparison = Comparison(
+        at=10.0,
+        other_values=(tuple(make_lines("version 7", "version 8")),),
+        versions=(OtherVersion("distribution", "12", "13"),) if has_other_version else (),
+    )
+    assert bool(select_changes([Lead(command, 8.0, at=5.0, change=change)], comparison, [])) == is_shown
 
 
 def test_a_talkative_agent_does_not_displace_its_program():

@@ -49,6 +49,7 @@ def test_a_fatal_error_before_a_manual_restart_is_a_fault():
         assert fact in " ".join(others)
     screen = fold(render_screen(report))
     assert "queue index is corrupt" in screen
+    assert re.search(r"user \S+ ran \S+ resource restart", screen)
     assert "systemctl edit --full router.service" in screen
 
 

@@ -28,6 +28,9 @@ def select_changes(ranked: Sequence[Lead], comparison: Comparison, triggers: Seq
     earlier = (lead for lead in ranked if lead.score >= LEAST_CHANGE and _precedes_failure(lead, comparison))
     possible = (lead for lead in earlier if _may_matter(lead, comparison) and not _is_trigger(lead, triggers))
     first = [*islice(possible, MAX_CHANGES)]
+    if comparison.other_values and comparison.versions:
+        # The two runs used different software and said so.  A change that nothing in the error points to adds nothing.
+        return tuple(lead for lead in first if lead.change and lead.change.link.kind not in ("subsystem", "none"))
     has_difference = bool(comparison.other_values or comparison.versions or comparison.starting_units)
     if has_difference or any(lead.change and lead.change.strength == "strong" for lead in first):
         # Changes that are merely recent would bury what is known to differ.

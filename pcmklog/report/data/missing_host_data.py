@@ -25,6 +25,7 @@ from pcmklog.state.host.collected.collection import map_collectors, map_omission
 from pcmklog.state.host.measurements.counters import SYSTEM_LOGS
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.questions.answers import CommandRequest
+from pcmklog.state.resources.restarts import reports_fatal_error
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -46,7 +47,11 @@ def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) ->
         causes = [claim for claim in incident.diagnosis.select("cause") if not isinstance(claim, Found | NoPlace)]
         if not causes and any(finding.severity in GRAVE for finding in incident.findings):
             found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
-            found += _ask_for_service(store, fault) if is_operation(fault) and not is_killed(fault.quote) else ()
+            last_lines = incident.comparison.last_lines if incident.comparison else ()
+            # A program that has logged why it gave up leaves nothing to look for in the rest of the host.
+            has_said_why = any(one.is_new and reports_fatal_error(one.line.message) for one in last_lines)
+            if is_operation(fault) and not (has_said_why or is_killed(fault.quote)):
+                found += _ask_for_service(store, fault)
         elif incident.diagnosis.reason in DENIED and is_operation(fault):
             is_explained = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
             found += () if is_explained else _ask_for_user_ids(store, fault)

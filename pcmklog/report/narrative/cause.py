@@ -16,7 +16,7 @@ from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
-from pcmklog.report.narrative import findings
+from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.claims import (
     list_names,
     word_claim,
@@ -72,6 +72,8 @@ OBSTACLES = (observed.NoPlace, concluded.NodeUnavailable, concluded.RecoveryWait
 
 def list_cause_sentences(case: IncidentContext, *, has_comparisons: bool = True) -> list[Prose]:
     """Return the sentences of the part "Cause" or "What happened", for a view that may also show the comparisons."""
+    if error := unnoticed_errors.find_unnoticed_error(case):
+        return unnoticed_errors.list_cause_sentences(case, error)
     if case.cause is not None:
         return drop_repeats(_list_chain(case))
     comparison = case.report.comparison

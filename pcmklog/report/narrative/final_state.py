@@ -1,6 +1,7 @@
 """Write the part "State at the end of the logs": what has not recovered, and then the services and the nodes."""
 
 from collections.abc import Container, Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
 from pcmklog.database.rows import coalesce
@@ -269,9 +270,20 @@ def _list_service_states(store: Store, states: Sequence[ServiceEndState]) -> Ite
     for service in list_down_services(store):
         if service.fate in FATES and covered.isdisjoint(service.resources):
             yield service.name, FATES[service.fate], {}
-    yield from _list_affected_services(states)
+    yield from _list_affected_services([_name_by_group(store, state) for state in states])
     if not states and not is_excerpt(store):
         yield from _list_running_services(store)
+
+
+def _name_by_group(store: Store, state: ServiceEndState) -> ServiceEndState:
+    """Return the state of a resource under the name of its group, if the whole group is running with it."""
+    final, group = read_final_state(store), index_services(store)[state.resources[0]].parent
+    if not (group and final.placement and state.is_well and state.place.nodes):
+        return state
+    members = [name for name, resource in final.placement.cib.resources.items() if resource.parent == group]
+    places = final.find_places()
+    runs_together = len(members) > 1 and all(name in places and places[name][:3] == state.place[:3] for name in members)
+    return replace(state, name=group) if runs_together else state
 
 
 def _list_running_services(store: Store) -> Iterator[Clause]:

@@ -8,7 +8,7 @@ from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import spell_outage
-from pcmklog.report.narrative.prose import add_citation, command, compose, drop_repeats, join_sentences, quote, say
+from pcmklog.report.narrative.prose import add_citation, command, compose, drop_repeats, join_sentences, say
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.planned import list_fault_times
 from pcmklog.state.resources.restarts import FATAL_ERROR, UNTRACKED, list_manual_restarts
@@ -57,10 +57,9 @@ def describe_risk(case: IncidentContext, error: Finding) -> Prose:
 
 
 def list_cause_sentences(case: IncidentContext, error: Finding) -> list[Prose]:
-    """Return the error and the command that followed it."""
-    template = "At <time>, the program of `<resource>` logged <message> on `<node>`"
-    values = {"time": clock(error.at), "node": error.node or NOBODY}
-    sentences = [say(template, values, resource=error.resources, message=quote(error.quote))]
+    """Return the error and the command that followed it.  The part "Evidence" quotes the error."""
+    template = "At <time>, the program of `<resource>` logged a fatal error on `<node>`"
+    sentences = [say(template, time=clock(error.at), node=error.node or NOBODY, resource=error.resources)]
     for restart in list_manual_restarts(case.store):
         if restart.command.proof in error.evidence:
             user = restart.command.user
