@@ -54,6 +54,10 @@ def name_main_cause(report: IncidentReport) -> str:
         return ", and ".join(filter(None, map(name_cause, (cause, *changes))))
     if (barred := _find_leftover_count(report, cause)) and name_cause(cause):
         return f"a fail count of {barred} was left from when {name_cause(cause)}"
+    triggers = (claim.reason for claim in report.trigger if isinstance(claim, NoPlace))
+    later = [reason.node for reason in triggers if reason.kind == "standby" and reason.node]
+    if later and isinstance(cause, NoPlace) and cause.reason.kind == "standby":  # the first alone took nothing down
+        return f"{name_cause(cause)} and {listing(later)} {'were' if later[1:] else 'was'} then put in standby mode too"
     return name_cause(cause)
 
 

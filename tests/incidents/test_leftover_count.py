@@ -28,6 +28,18 @@ def test_the_headline_names_the_fail_count_if_its_cause_was_repaired_before():
         assert ("fail count of web" in clause) == is_named
 
 
+@pytest.mark.slow
+def test_the_headline_names_both_of_two_nodes_in_standby_mode():
+    examined = examine_once(*SAMPLES.glob("lab/service_start/unit_left_masked/*.tar.*"))
+    report = explain_incidents(examined.store, examined.incidents, examined.findings)[0]
+    first, second = (
+        NoPlace(role=role, reason=Reason("standby", "web", node, (), f"{node} is in standby mode"), **cite("logged", 1))
+        for role, node in (("cause", "n1"), ("trigger", "n2"))
+    )
+    clause = name_main_cause(replace(report, main_cause=first, cause=(first,), trigger=(second,)))
+    assert clause == "n1 is in standby mode and n2 was then put in standby mode too"
+
+
 def plan_cleanup(text, node, stage=Stage.RUNBOOK):
     return Plan([Action(AdviceStep(text, ("clean-up",), changes=(("cleanup", "node", node),)), stage=stage)])
 

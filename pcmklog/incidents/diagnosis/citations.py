@@ -6,7 +6,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, Support, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
-from pcmklog.state.config.changes import WORD, Change
+from pcmklog.state.config.changes import WORD, Change, has_set_other_values, read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store
@@ -54,14 +54,13 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
     terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
     since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
     typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
+    typed = [one for one in typed if changes_cluster(one.subject)]
     if change.program:  # a command at that time made the change only if it sets the same attribute
         names = [value.name for value in change.values] if change.is_of_agent else []
-        setters = (one for one in typed if changes_cluster(one.subject) and any(name in one.subject for name in names))
-        setter = next(setters, None)
+        setter = next((one for one in typed if any(name in one.subject for name in names)), None)
         return cite_activity(setter, role, basis) if setter else cite_update(change, role, support)
-    shared = {
-        one: len(terms.intersection(WORD.findall(one.subject)[1:])) for one in typed if changes_cluster(one.subject)
-    }
+    possible = (one for one in typed if not has_set_other_values(one.subject, change, read_changes(store)))
+    shared = {one: len(terms.intersection(WORD.findall(one.subject)[1:])) for one in possible}
     if fitting := [one for one, count in shared.items() if count or change.command.endswith(one.subject)]:
         return cite_activity(max(fitting, key=shared.__getitem__), role, basis)
     if change.command:

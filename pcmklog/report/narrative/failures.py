@@ -68,10 +68,12 @@ def date_failure(case: IncidentContext, failure: Finding) -> float:
 
 
 def describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
-    """Yield the command, or the task of a tool such as Ansible, that stopped or moved a service."""
+    """Yield the command, the task of a tool such as Ansible, or else the CIB change that stopped or moved a service."""
     causes = {claim.evidence for claim in case.report.cause}
-    commands = (one for one in case.report.first_triggers if _is_command_or_task(one) and one.at)
-    for trigger in [command for command in commands if command.evidence not in causes][-1:]:
+    dated = [claim for claim in case.report.first_triggers if claim.at]
+    updates = [claim for claim in dated if isinstance(claim, observed.ConfigurationChanged) and claim.edits]
+    acts: Sequence[AnyClaim] = [*filter(_is_command_or_task, dated)] or updates
+    for trigger in [act for act in acts if act.evidence not in causes][-1:]:
         is_cited_by_failure = not set(trigger.evidence).isdisjoint(case.first_failure.evidence)
         if case.main_outages or is_cited_by_failure:
             sentence = word_claim(trigger)

@@ -1,7 +1,7 @@
 """List the changes of the configuration, each once, with who made it, by which tool, and the difference in words."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
@@ -18,7 +18,7 @@ from pcmklog.state.config.values import ValueChange, list_created, list_owners, 
 from pcmklog.state.placement.handlers import DRBD_PREFIX
 from pcmklog.store import Query, Row, Store, once
 
-__all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "read_changes"]
+__all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "has_set_other_values", "read_changes"]
 
 DAEMONS = frozenset(
     [
@@ -37,6 +37,7 @@ AGENT_TOOL = "crm_attribute"
 MAX_CHANGES = 5000
 WORD = re.compile(r"[\w.-]+")
 """A word of a command or a line that may be the name of a node, a resource or a unit."""
+SEVERAL_COMMANDS = re.compile(r"[;&|]")
 USERS = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""
@@ -189,7 +190,7 @@ def _add_command(store: Store, change: Change, update: CibUpdate, earlier: Seque
     command = find_changing_command(store, change.node, change.ts, is_exact=update.is_logged)
     if command is None or (change.is_of_agent and not any(one.name in command.text for one in change.values)):
         return change
-    if _has_had_effect(command, change, earlier):
+    if _has_had_effect(command, change, earlier) or has_set_other_values(command.text, change, earlier[-1:]):
         return change
     return change._replace(user=command.user or change.user, command=command.text, typed=command)
 
@@ -202,3 +203,15 @@ def _has_had_effect(command: Command, change: Change, earlier: Sequence[Change])
         return False
     named = {*change.owners, *(one.name for one in change.values)}
     return last.tool != change.tool and named.isdisjoint(WORD.findall(command.text))
+
+
+def has_set_other_values(command: str, change: Change, changes: Iterable[Change]) -> bool:
+    """Return whether a command names no value of a change, and has made another of the `changes` that it spells out."""
+    words = set(WORD.findall(command))
+    if not change.values or any(value.name in words for value in change.values):
+        return False
+    # Only a name together with its value shows that the command was about that value, and a script can do more.
+    own = (
+        one for one in changes if one.values and one.command.endswith(command) and not SEVERAL_COMMANDS.search(command)
+    )
+    return any(all({value.name, value.new} <= words for value in one.values) for one in own)

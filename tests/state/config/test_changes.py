@@ -5,8 +5,9 @@ import bz2
 import pytest
 
 from pcmklog.analyze import analyze, answers, load, timeline
+from pcmklog.model import Line
 from pcmklog.query.timeline.columns import render
-from pcmklog.state.config.changes import read_changes
+from pcmklog.state.config.changes import Change, ValueChange, has_set_other_values, read_changes
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from tests.support.paths import ROOT
@@ -217,3 +218,32 @@ def test_a_command_that_has_had_its_effect_did_not_make_the_next_change(tmp_path
     typed = "Nov 22 07:12:01 node1 crmsh.ui_context: INFO: crm(live/node1)# configure load update /root/shop.crm\n"
     (tmp_path / "crmsh.log").write_text(typed)
     assert [one.command for one in found(tmp_path)] == ["crm configure load update /root/shop.crm", ""]
+
+
+@pytest.mark.parametrize(
+    ("command", "is_excluded"),
+    [
+        ("crm_resource -r db --meta -p priority -v 10", True),
+        ("pcs resource meta db priority=10 target-role=Stopped", False),
+        ("sh -c pcs resource meta db priority=10; pcs resource disable db", False),
+        ("crm configure load update /root/db.crm", False),
+    ],
+)
+def test_a_command_that_spells_out_one_value_did_not_set_the_next(command, is_excluded):
+    def make_change(name, value):
+        values = (ValueChange("db", name, None, value, f"db-{name}"),)
+        return Change(
+            1.0,
+            "0.7.0",
+            "node1",
+            "crm_resource",
+            "anna",
+            command,
+            by_hand=True,
+            differences=(),
+            proof=Line(1, 1),
+            values=values,
+        )
+
+    first, second = make_change("priority", "10"), make_change("target-role", "Stopped")
+    assert has_set_other_values(command, second, [first]) == is_excluded

@@ -170,6 +170,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
         if reason in (*causes, *recent)
     )
     triggers = [reason for reason in roots if reason in recent and reason not in causes]
+    claims += (_cite_reason(store, blockage, one, "trigger") for one in triggers if one.kind == "standby")
     ties = [
         one.ids[0]
         for one in links
