@@ -35,6 +35,16 @@ def test_the_time_before_a_stop_is_no_stop(meanwhile, kind, is_main):
     assert bool(select_main_waits(OUTAGE, waits)) == is_main
 
 
+@pytest.mark.parametrize("fenced", [105, 122])
+def test_the_token_timeout_after_a_fast_fence_device_is_no_wait_for_fencing(fenced):
+    outage = OUTAGE._replace(
+        cause="node lost", noticed=None, stopped=None, fenced=fenced, requested=122, ended=123, seconds=23
+    )
+    waits = split_outage(outage, Activities([Wait("fencing", 100, 122, "n1"), Wait("detection", 105, 122, "n1")]))
+    assert sum_by_kind(waits) == {"fencing": 5, "detection": 17, "restart": 1}
+    assert not select_main_waits(outage, waits)
+
+
 def test_the_waits_fill_the_outage_without_overlap():
     draw = Random(1)
     for _ in range(200):

@@ -16,6 +16,7 @@ WaitKind = Literal[
     "detection", "stop", "failed start", "restart",
     "fencing", "election", "delay", "operation", "waiting for a node", "idle", "unexplained",
 ]  # fmt: skip
+NOTIFICATION_S = 2.0  # in which the result of a fence device normally reaches the cluster
 CONTROLLER_WAITS = Query(
     requires="controller.state | controller.timer",
     sql="""
@@ -122,12 +123,15 @@ def _list_operations(store: Store) -> Iterator[Wait]:
 
 
 def _list_fencings(store: Store) -> Iterator[Wait]:
-    """Yield each attempt until the cluster knew its result, and the delays in it."""
+    """Yield each attempt until the cluster knew its result, and the delays and timeouts in it."""
     attempts = []
     for row in read_fencings(store):
         if times := [*filter(None, (row.wanted, row.tried, row.ended, row.notified))]:
             proof = next(iter(row.events), None)
             attempts.append(Wait("fencing", min(times), max(times), row.target, node=row.executor or "", event=proof))
+        # If the target was still a member, the fencer holds back the device's result until Corosync has timed out.
+        if row.ended and row.notified and row.notified - row.ended > NOTIFICATION_S:
+            yield Wait("detection", row.ended, row.notified, row.target)
     yield from attempts
     track = Track(attempts)
     for event in store.events("fencing.delayed") if store.has("fencing.delayed") else ():

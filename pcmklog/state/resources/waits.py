@@ -19,6 +19,7 @@ HANDOVER_S = 2.0  # from the end of one thing to the begin of what waited for it
 SKEW_S = 0.5  # by which the clocks of two nodes may put these in the wrong order
 MAX_CHAIN, MAX_PARALLEL = 50, 20  # operations of other resources that are followed back, and compared at each step
 HOLDUPS: tuple[WaitKind, ...] = ("delay", "fencing", "election")  # of those at the same time, the first counts
+WITHIN_FENCING: tuple[WaitKind, ...] = ("detection", "delay")
 NOTABLE_S = 15.0  # a shorter wait surprises nobody
 
 
@@ -78,14 +79,15 @@ def _split_phase(phase: Wait, outage: Row, activities: Activities) -> list[Wait]
     if phase.kind == "fencing":  # it lasts from the first attempt on
         attempts = activities.get_track("fencing", outage.source).clip(*span)
         own = Track(last._replace(began=attempts[0].began, ended=phase.ended) for last in attempts[-1:])
-        tracks = [activities.get_track("delay", outage.source), own, _select_own(phase, outage, activities)]
+        tracks = [activities.get_track(kind, outage.source) for kind in WITHIN_FENCING]
+        tracks += [own, _select_own(phase, outage, activities)]
     else:
         own = _select_own(phase, outage, activities)
         tracks = [own]
     if phase.seconds < WAITING_S:
         return [phase._replace(node=last.node, event=last.event) for last in own.clip(*span)[-1:]]
     pieces: list[Wait] = []
-    filled = [*_fill(*span, [*tracks, *map(activities.get_track, HOLDUPS)])]
+    filled = [*_fill(*span, [*tracks, *map(activities.get_track, ("detection", *HOLDUPS))])]
     for piece, following in zip_longest(filled, filled[1:]):
         if piece.kind == "unexplained":
             pieces += _explain_gap(piece, following.node if following else outage.target or "", activities)
