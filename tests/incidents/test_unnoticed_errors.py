@@ -20,6 +20,17 @@ Nov 22 10:07:32 node1 systemd-logind[60]: System is rebooting.
 Nov 22 10:07:32 node1 systemd[1]: Stopping {scope}.scope - Worker...
 Nov 22 10:07:36 node1 pacemaker-controld[117]:  notice: Result of monitor operation for relay on node1: not running
 """
+OWN_FENCING = {
+    "node1/messages": """\
+Nov 22 10:00:04 node1 pacemaker-controld[117]:  notice: Result of start operation for relay on node1: ok
+Nov 22 10:07:30 node1 pacemaker-fenced[87]:  notice: Client crmd.117 wants to fence (reboot) node1 using any device
+Nov 22 10:07:30 node1 pacemaker-fenced[87]:  warning: Will handle own fencing because no peer can
+""",
+    "node2/messages": """\
+Nov 22 10:00:00 node2 pacemaker-controld[117]:  notice: Node node1 state is now member
+Nov 22 10:07:50 node2 pacemakerd[80]:  notice: Shutdown complete
+""",
+}
 
 
 @pytest.mark.parametrize(
@@ -95,3 +106,10 @@ def test_a_forced_reboot_is_the_cause_of_an_unclean_stop(tmp_path, returns):
 def test_only_the_scope_of_the_resource_is_the_cause_of_its_failure_in_a_shutdown(tmp_path, scope):
     (incident,) = analyze([bundle(tmp_path, {"messages": SHUTDOWN.format(scope=scope)})], page=False)["incidents"]
     assert (f"because systemd stopped {scope}.scope" in incident["sentence"]) == (scope == "relay")
+
+
+@pytest.mark.slow
+def test_no_service_is_called_running_on_a_node_whose_log_ends_with_its_own_fencing(tmp_path):
+    report = analyze([bundle(tmp_path, OWN_FENCING)], page=False)
+    assert [service["nodes"] for service in report["services"]] == [None]
+    assert "no service outage" not in fold(render_screen(report))

@@ -323,8 +323,13 @@ class Tracker:
         end = coalesce(self._coverage.find_end(), inf)
         stops = (row for row in operations if row.task == "stop" and row.stage != "request")
         due = [(row.node, row.ts) for row in stops if row.result not in (*STOPPED, *INCONCLUSIVE)]
-        due += ((row.target, row.wanted) for row in self._store.table("fencing") if row.wanted and not row.ended)
-        for node in sorted({node for node, ts in due if end - ts < FENCING_S}):
+        pending = [row for row in self._store.table("fencing") if row.wanted and not row.ended]
+        due += ((row.target, row.wanted) for row in pending)
+        nodes = {node for node, ts in due if end - ts < FENCING_S}
+        # A node that fences itself cannot log the result, however long the logs of the other nodes continue.
+        own = (row for row in pending if row.origin == row.target)
+        nodes.update(row.target for row in own if not self._coverage.covers(row.wanted, FENCING_S, row.target))
+        for node in sorted(nodes):
             self._lose(NodeLoss(node, end, None, None))
 
     def _end_if_removed(self, service: Course, now: float) -> None:
