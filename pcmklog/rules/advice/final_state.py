@@ -60,7 +60,7 @@ class FinalState:
     unconfirmed: Collection[str] = ()  # the nodes that count as members only because nothing says otherwise
     ahead: Collection[str] = ()  # the nodes whose CIB on disk is newer than that of the running cluster
     unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
-    untried: Collection[str] = ()  # the resources that have not run as they are defined now, while others do
+    untried: Collection[str] = ()  # the resources that have never run, while others do
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
     find_environment: Callable[[str], Environment] | None = None  # of one node
     list_strays: Callable[[], Iterable[Stray]] = tuple  # the services that run outside the cluster
