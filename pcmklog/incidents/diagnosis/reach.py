@@ -144,8 +144,9 @@ def _refine(change: Change, need: Need, harm: Harm) -> Change:
         is_partly = CLOSED_TO_OTHERS.fullmatch(change.detail) and not NOT_EXECUTABLE.fullmatch(change.detail)
         is_denied = need.part == "program" and harm.reason == "permission"  # root, who runs agents, still may
         return change if is_partly and is_denied else change._replace(kind="not-executable")
-    if change.kind == "network-restarted" and change.target != ANY and change.call.program != "ip":
-        return change._replace(kind="reactivated")
+    if change.kind == "network-restarted":
+        kind = change.kind if change.target == ANY else "reactivated"
+        return change._replace(kind="addresses-flushed" if change.call.program == "ip" else kind)
     if change.kind != "written" or change.is_comment:
         is_of_agent = change.kind == "installed" and "agents" in need.name and _gives_error("agent-installed", harm)
         has_worked = any(success.at < change.ts for success in harm.successes)  # else it may always have been missing
@@ -190,7 +191,7 @@ def _gives_failure(change: Change, need: Need, harm: Harm) -> bool:
     if change.kind in ("removed", "moved"):  # a program that cannot create its log file cannot log that error either
         return need.part == "folder" and _covers(change, need)
     # A restart of the whole network removes the cluster's addresses from every interface.
-    return change.kind == "network-restarted" and (need.part, harm.kind) == ("carrier", "run")
+    return change.kind in ("network-restarted", "addresses-flushed") and (need.part, harm.kind) == ("carrier", "run")
 
 
 def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:

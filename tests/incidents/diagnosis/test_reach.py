@@ -1,8 +1,11 @@
 """An effect counts only inside of the footprint, and as far as the errors fit it."""
 
+from dataclasses import replace
+
 import pytest
 
 from pcmklog.incidents.diagnosis.reach import find_hit
+from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Success
 from tests.incidents.diagnosis.trials import fail, judge, run, set_value
 
@@ -55,3 +58,13 @@ def test_a_command_that_reads_or_only_names_a_path_is_no_cause(command):
 )
 def test_a_new_password_explains_only_a_failed_login(error, role):
     assert judge(fail(error), set_value(900, "password", "old-secret", "new-secret")) == [role]
+
+
+@pytest.mark.parametrize(
+    ("command", "kind"),
+    [("ip addr flush dev eth0", "addresses-flushed"), ("systemctl restart networking", "network-restarted")],
+)
+def test_a_flush_of_addresses_is_no_restart_of_the_network(command, kind):
+    harm = replace(fail("", has_spoken=False), kind="run", needs=(Need("carrier", "eth0"),))
+    hits = filter(None, (find_hit(change, harm) for change in run(500, command)))
+    assert [(hit.change.kind, hit.strength.name) for hit in hits] == [(kind, "FITS")]

@@ -227,7 +227,7 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     if change.kind == "installed" or is_of_pacemaker:  # its error's step says more
         return [] if harm.reason else [make_remedy(change.kind, finding, values)]
     if hit.need.part == "carrier":
-        return [make_remedy("network-restarted", finding)]
+        return [make_remedy("addresses-flushed" if change.call.program == "ip" else "network-restarted", finding)]
     own = [change, *(one for one in list_effects(change.activity) if find_hit(one, harm))]
     known = footprints.find_account(failure.resource) if failure.resource else ""
     account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
