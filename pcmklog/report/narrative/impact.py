@@ -311,19 +311,20 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
 
 def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
     pending = {finding.node for finding in case.fencings}.difference(case.fenced)
-    may_have_ended = any(run.node in pending and run.ending == "unknown" for run in list_runs(case.store))
-    no_outage = OUTAGE_NOT_SHOWN if may_have_ended else NO_OUTAGE
+    if any(run.node in pending and run.ending == "unknown" for run in list_runs(case.store)):
+        yield [OUTAGE_NOT_SHOWN]  # the fencing may have ended what ran there
+        return
     for claim in case.report.impact:
         if not isinstance(claim, NoOutage):
             continue
         if claim.is_orderly and not (claim.left_stopped or claim.unplaced or claim.open_stops):
-            yield [no_outage]
+            yield [NO_OUTAGE]
         elif claim.owners and not (claim.unplaced or claim.left_stopped):
             yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
         elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
             yield unmarked(describe_claim(replace(claim, effect="")))
         elif not (claim.is_vacuous or case.select_findings(load_graph().unreachable)):
-            yield [no_outage if claim.are_services_logged else _word_unlogged_services(case)]
+            yield [NO_OUTAGE if claim.are_services_logged else _word_unlogged_services(case)]
         elif claim.is_vacuous and not case.is_excerpt:
             lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
             for primary in lone:
