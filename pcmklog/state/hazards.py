@@ -11,7 +11,7 @@ from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.loops import is_in_loop
-from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_fencings
 from pcmklog.state.membership.isolation import MIN_ALONE_S
 from pcmklog.state.membership.majority import find_sides, list_majority_facts
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
@@ -248,7 +248,7 @@ def _is_unfenced(store: Store, node: str, request: FencingRow | None, *, is_uncl
     state = find_node_states(store).get(node)
     absence = state.absence if state else None
     if absence and absence.rejoined is None:
-        if absence.fenced is not None:
+        if absence.fenced is not None or node in list_spared_nodes(store):  # the cluster takes both as fenced
             return False
         is_lost = absence.booted is None and not absence.is_planned
         return _has_failed(request) or (is_lost and (is_unclean or _would_show_fencing(store)))

@@ -22,6 +22,7 @@ from pcmklog.incidents.steps.lasting_harms import (
     list_doubled_data,
     list_second_copies,
     list_stray_copies,
+    list_unfenced_copies,
     list_ways_back,
 )
 from pcmklog.incidents.steps.stack import advise_on_hung_shutdown, advise_on_stack
@@ -49,6 +50,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     chosen = _drop_same_commands(chosen, ways_back)
     copies = _undo_harms(store, report, list_second_copies(store, report), chosen)
     copies += _undo_harms(store, report, list_blocked_copies(store, report), chosen)
+    copies += _undo_harms(store, report, list_unfenced_copies(store, report), chosen)
     actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
     if not any(one.step.has_guide and one.restores for one in actions):

@@ -18,7 +18,7 @@ from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import list_spared_nodes, read_fencings
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Row, Store, once
@@ -64,6 +64,19 @@ def list_second_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
         names = [state.name for state in own]
         steps = map(get_step, ("second-copy", *_choose_copy_checks(store, names)))
         yield Harm("\n".join(steps), {"node": node, "services": listing(names)})
+
+
+def list_unfenced_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
+    """Yield a step if services still run on several nodes because a fence device did nothing."""
+    states = (state for state in report.state if isinstance(state, ServiceEndState))
+    doubled = [state for state in states if state.place.nodes[1:] and _is_doubled(report, state)]
+    if any(not list_spared_nodes(store).isdisjoint(state.place.nodes) for state in doubled):
+        yield Harm(get_step("unfenced-copies"), {"services": listing(state.name for state in doubled)})
+
+
+def _is_doubled(report: IncidentReport, state: ServiceEndState) -> bool:
+    faults = (one for one in report.findings if one.code in load_finding_roles()["active_twice"])
+    return any(name in state.resources for fault in faults for name in fault.resources)
 
 
 def _choose_copy_checks(store: Store, services: Sequence[str]) -> list[str]:

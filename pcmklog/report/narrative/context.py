@@ -21,6 +21,7 @@ from pcmklog.report.narrative.types import Violation
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import list_ancestors, load_graph, says_why
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.fencing.requests import list_spared_nodes
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
@@ -137,6 +138,11 @@ class IncidentContext:
     def fenced(self) -> list[str]:
         """The nodes that were fenced."""
         return sorted(set(self.fencing_operations), key=natural)
+
+    @cached_property
+    def is_fencing_idle(self) -> bool:
+        """Whether the fencing operations reported success, although their devices were set to do nothing."""
+        return bool(self.fenced) and list_spared_nodes(self.store).issuperset(self.fenced)
 
     @cached_property
     def failed_refencings(self) -> dict[str, Finding]:

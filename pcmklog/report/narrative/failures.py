@@ -168,7 +168,7 @@ def describe_reaction(case: IncidentContext) -> list[DatedSentence]:
     decided = {told.decision.entry for told in report.decisions if told.is_shown}
     sentences = []
     for reaction in select_reactions(report.findings, decided, has_outage=bool(report.outages)):
-        if reaction.get("fenced") and holds(case, WasFenced()):
+        if reaction.get("fenced") and not case.is_fencing_idle and holds(case, WasFenced()):
             fenced = min((entry.ts for entry in case.fencing_entries), default=inf)
             nodes = _list_fenced_for(case, reaction["links"])
             text = say(reaction["fenced"], nodes=nodes) if nodes else unmarked(reaction["text"])

@@ -311,8 +311,9 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
 
 def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
     pending = {finding.node for finding in case.fencings}.difference(case.fenced)
-    if any(run.node in pending and run.ending == "unknown" for run in list_runs(case.store)):
-        yield [OUTAGE_NOT_SHOWN]  # the fencing may have ended what ran there
+    # A pending fencing may have ended what ran on its node, and a node that was spared may be cut off from clients.
+    if case.is_fencing_idle or any(run.node in pending and run.ending == "unknown" for run in list_runs(case.store)):
+        yield [OUTAGE_NOT_SHOWN]
         return
     for claim in case.report.impact:
         if not isinstance(claim, NoOutage):
@@ -353,7 +354,12 @@ def _judge_unlogged_services(case: IncidentContext) -> str:
 
 def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
     failed = [finding.node for finding in case.select_findings(load_graph().failed_fencings) if finding.node]
-    if case.fenced:
+    if case.is_fencing_idle:
+        template = (
+            "The fencing of `<nodes>` was reported as successful, but the fence device was set to switch nothing off"
+        )
+        yield say(template, nodes=case.fenced)
+    elif case.fenced:
         yield from describe_fencings(case.fencing_entries)
         if undated := [*set(case.fenced).difference(entry.node for entry in case.fencing_entries)]:
             yield say("Node `<nodes>` <was> fenced", nodes=undated, was=be(undated))

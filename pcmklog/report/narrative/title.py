@@ -202,7 +202,7 @@ def _name_harm(case: IncidentContext, *, has_extent: bool = True) -> TitlePart:
 
 
 def _name_fencing(case: IncidentContext) -> Prose:
-    is_doubtful = any(ONLY_REPORTED in finding.extra for finding in case.fencings)
+    is_doubtful = case.is_fencing_idle or any(ONLY_REPORTED in finding.extra for finding in case.fencings)
     template = "`<nodes>` <was> reported as fenced" if is_doubtful else "`<nodes>` <was> fenced"
     return compose(template, nodes=case.fenced, was=be(case.fenced))
 

@@ -15,13 +15,13 @@ from pcmklog.parsers.cib.expressions import Context, evaluate_rule
 from pcmklog.parsers.cib.model import Cib, Location, Node, Resource, Values
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import INFINITY, STARTED, STOPPED, parse_duration_ms, parse_int, parse_role
+from pcmklog.state.fencing.requests import IDLE_ACTIONS
 
 HOST_MAP_ENTRY = re.compile(r"(?<![^\s;])([^\s;:=]+)[:=]((?:\\.|[^\s;])*)")
 WATCHDOG = "watchdog"
 """The only id under which the fencer accepts fence_watchdog; without such a resource it makes one for all nodes."""
 SWITCHING = ("power", "sbd", "storage", "watchdog")
 """The kinds of fence agents that really fence."""
-IDLE_ACTIONS = ("status", "monitor", "list", "metadata", "validate-all", "on")
 
 
 class Delay(NamedTuple):

@@ -12,6 +12,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.nodes.returns import STARTS, read_returns
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store, once
 
 REQUEST_KINDS = (
@@ -67,6 +68,7 @@ ATTEMPT_KINDS = (
 PLAN_KINDS = ("fencing.scheduled", "fencing.planned")
 DEVICE_KINDS = ("fencing.device_result", "fencing.device_failed", "fencing.device_called", "fenced.agent_result")
 CONFIRMATION_KINDS = ("fencing.confirmed_by_hand", "fenced.overridden")
+IDLE_ACTIONS = ("status", "monitor", "list", "metadata", "validate-all", "on")  # which switch nothing off
 HUMAN = "a human"  # who did it, according to the fencer, if a person confirmed that the node is off
 NOBODY = ("", "<no-one>", "<anyone>", "any device", "(any)", "a peer", "<anyone>:")
 
@@ -183,6 +185,31 @@ def fill_fencing(store: Store) -> None:
 def read_fencings(store: Store) -> tuple[FencingRow, ...]:
     """Return the rows of the table `fencing`, in order of time."""
     return tuple(map(FencingRow._make, store.table("fencing")))
+
+
+@once
+def read_effective_fencings(store: Store) -> list[FencingRow]:
+    """Return the successful fencing operations, without those for which no device did anything."""
+    requests = list_requests(store)
+    return [row for row in read_fencings(store) if row.is_done and not _was_idle(store, requests[row.id - 1])]
+
+
+@once
+def list_spared_nodes(store: Store) -> set[str]:
+    """Return the nodes that were reported as fenced, although no device ever did anything to them."""
+    reported = {row.target for row in read_fencings(store) if row.is_done}
+    return reported.difference(row.target for row in read_effective_fencings(store))
+
+
+def _was_idle(store: Store, request: Request) -> bool:
+    """Return whether all devices of a request were set to run an action such as `status` in place of fencing."""
+    names = {row.device for row in request.select_lines(DEVICE_KINDS) if row.device}
+    used = find_input(store, request.closed) if names and request.closed else None
+    if used is None or (cib := load_cib(store, used.source)) is None:
+        return False
+    action = next((row.action for row in request.rows if row.action in ("reboot", "off")), "")
+    devices = [cib.resources.get(name) for name in names]
+    return all(device and device.parameters.text(f"pcmk_{action}_action") in IDLE_ACTIONS for device in devices)
 
 
 @once

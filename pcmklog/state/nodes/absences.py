@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
 from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
@@ -184,9 +184,9 @@ def _find_lasting_join(node: str, left: float, joins: TimeIndex, leaves: TimeInd
 def _list_leaves(store: Store) -> Iterator[_Leave]:
     """Yield the signs that a node was no member any more."""
     numbers = count()
-    for row in read_fencings(store):
+    for row in read_effective_fencings(store):
         # The news of its fencing, too, makes a node leave: it may have rejoined meanwhile.
-        for ts in dict.fromkeys((row.ended, row.notified)) if row.is_done and row.ended else ():
+        for ts in dict.fromkeys((row.ended, row.notified)) if row.ended else ():
             if ts is not None:
                 asked = coalesce(row.tried and row.wanted, -inf)
                 yield _Leave(next(numbers), row.target, ts, fencing=row.id, asked=asked)

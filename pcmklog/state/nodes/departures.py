@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, get_first_field, make_row
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
@@ -83,7 +83,7 @@ def list_departures(store: Store) -> list[Departure]:
     """Return the departures that show that a node left, and not that its observer was cut off; in order of time."""
     listed = [Departure(*row[:5]) for row in store.table("departure") if row.heeded]
     found = [*_mark_planned(store, listed), *_list_logged_losses(store)]
-    ends = [(row.target, row.notified) for row in read_fencings(store) if row.is_done]
+    ends = [(row.target, row.notified) for row in read_effective_fencings(store)]
     ends += [(boot.node, boot.last) for boot in store.table("boot")]
     resets = TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in ends)
     returns = TimeIndex(make_row(id=0, node=row.node, ts=row.back) for row in listed if row.back)

@@ -15,7 +15,7 @@ from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
-from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.ends.pauses import find_pauses
@@ -157,7 +157,7 @@ def _index_onsets(store: Store) -> TimeIndex:
 
 def _collect_signs(store: Store) -> Iterator[_Signs]:
     """Yield the departure, the fencing and the boot of each absence; a node may be fenced or reset again in one."""
-    fencings = {row.id: row for row in read_fencings(store) if row.is_done and row.ended}
+    fencings = {row.id: row for row in read_effective_fencings(store) if row.ended}
     boots = {row.event: add_columns(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
     near_boots = TimeIndex(boots.values())
 
@@ -275,7 +275,9 @@ class _LossDater:
     def _is_managed(self, departure: Departure) -> bool:
         """Return whether the daemons that log the results of operations outlived the departure."""
         back = coalesce(departure.back, inf)
-        runs = self._minders.between([departure.node], departure.ts + SLACK_S, inf)
+        # A node that its fencing has spared keeps running, even if its Pacemaker has nothing more to log.
+        is_spared = departure.node in list_spared_nodes(self._store)
+        runs = self._minders.between([departure.node], departure.ts + (-SLACK_S if is_spared else SLACK_S), inf)
         return any((run.began or 0.0) <= departure.ts and (run.ts < back or run.how != "lost") for run in runs)
 
     def _has_survived(self, node: str, missed: float, last: float | None) -> bool:

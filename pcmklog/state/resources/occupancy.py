@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import read_effective_fencings
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
@@ -162,7 +162,7 @@ def _list_ends(store: Store) -> list[tuple[str, float, bool]]:
     found = [
         *((life.node, coalesce(life.ended, life.last), False) for life in ended),
         *((boot.node, boot.last, True) for boot in store.table("boot")),
-        *((row.target, row.ended, True) for row in read_fencings(store) if row.is_done and row.ended is not None),
+        *((row.target, row.ended, True) for row in read_effective_fencings(store) if row.ended is not None),
         *((row.node, row.ts, True) for row in store.table("departure") if row.node not in logged),
     ]
     return sorted(one for one in found if one[1] is not None)
