@@ -4,7 +4,7 @@ A change has to survive the tests of need, time, content, control and repair, an
 answer is not in the logs gives no tie, and rules nothing out.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 from math import inf
@@ -24,6 +24,7 @@ from pcmklog.state.history.repairs import Repair, is_attempt, judge_repair, rest
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.commands.access import denies_access, is_owners_only
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
+from pcmklog.state.host.filters.rules import Edit
 
 if TYPE_CHECKING:
     from pcmklog.incidents.diagnosis.filtering import Cut
@@ -72,8 +73,13 @@ class Verdict(NamedTuple):
     is_witnessed: bool = True  # else it may not have been made, or not then
 
 
-def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
-    """Return a verdict on each change that may bear on a harm: the survivors first, the best one leading."""
+def judge_changes(
+    harm: Harm, history: ChangeHistory, shows_block: Callable[[Hit], bool] = lambda _hit: False
+) -> list[Verdict]:
+    """Return a verdict on each change that may bear on a harm: the survivors first, the best one leading.
+
+    `shows_block` says whether the bundle has the firewall rules that a change loaded, and they drop the packets.
+    """
     good = harm.find_last_good()
     since = max(harm.at - OLDEST_S, min(harm.at - NEAR_S, good.at if good else -inf))
     changes = (*history.undated, *history.list_between(since, harm.at + SLACK_S))
@@ -85,7 +91,7 @@ def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
         cuts = find_cuts(harm, history)
     verdicts = [_Trial(change, act, harm, history).judge(cuts) for act in acts for change in act]
     survivors = sorted((one for one in reversed(verdicts) if not one.refutation), key=_rank, reverse=True)
-    return [*_compare_rivals(survivors, harm), *(one for one in reversed(verdicts) if one.refutation)]
+    return [*_compare_rivals(survivors, harm, shows_block), *(one for one in reversed(verdicts) if one.refutation)]
 
 
 def find_repair(
@@ -327,7 +333,7 @@ def _is_same_act(one: Verdict, other: Verdict) -> bool:
     return first.target == second.target != ANY or first.activity.subject == second.activity.subject or is_script
 
 
-def _is_proven(verdict: Verdict, harm: Harm) -> bool:
+def _is_proven(verdict: Verdict, harm: Harm, shows_block: Callable[[Hit], bool]) -> bool:
     """Return whether a change is known to give this failure, is named by its error, or cut the failed connection.
 
     That the failure followed the change, or ended after it was undone, only makes the change a candidate.
@@ -336,20 +342,22 @@ def _is_proven(verdict: Verdict, harm: Harm) -> bool:
         return False
     if verdict.ties.fits:  # a change that the error names also fits
         return True
+    if verdict.hit and Edit("load") in verdict.change.edits and not shows_block(verdict.hit):
+        return False  # rules that nobody has seen share only their time with the failure
     blocks_traffic = harm.kind == "link" and _get_strength(verdict) is Strength.BREAKS
     # If only one end logged the loss, the other end may have crashed instead.
     is_loss_of_link = harm.is_confirmed or verdict.ties.repaired
     return blocks_traffic and is_loss_of_link and verdict.ties.followed and not harm.has_gap
 
 
-def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdict]:
+def _compare_rivals(survivors: Sequence[Verdict], harm: Harm, shows_block: Callable[[Hit], bool]) -> Iterator[Verdict]:
     """Yield the survivors with their roles: the best is the cause if it is proven and has no equal."""
     if not survivors:
         return
     best = survivors[0]
     equals = [one for one in survivors if _rank(one) == _rank(best)]
     others = [one for one in survivors if not _is_same_act(best, one)]
-    is_cause = _is_proven(best, harm) and not any(one in others for one in equals)
+    is_cause = _is_proven(best, harm, shows_block) and not any(one in others for one in equals)
     is_cause &= not harm.is_on_each or all(any(is_on(one.change, node) for one in equals) for node in harm.nodes)
     kept: list[Verdict] = []
     for one in survivors:

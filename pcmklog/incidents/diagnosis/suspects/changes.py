@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
@@ -50,7 +51,7 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
     """Yield a link for the cause of a harm or for each suspect, and one with the changes that were ruled out."""
     store = case.store
     history = _read_history(store, harm)
-    verdicts = judge_changes(harm, history)
+    verdicts = judge_changes(harm, history, partial(_shows_block, store))
     case.recorder.note_losers(verdicts)
     causes = [one for one in verdicts if one.role == "cause"]
     for own in [causes] if causes else ([one] for one in verdicts if one.role):
@@ -155,6 +156,15 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
 
     addresses = clients.list_cut_off_addresses(store, harm, change)
     return replace(state, cut_off=(*addresses,), spares_clients=clients.spares_clients(change))
+
+
+def _shows_block(store: Store, hit: Hit) -> bool:
+    """Return whether the collected file that a change loaded drops packets, and makes no exception for the port."""
+    change, name = hit.change, hit.need.name.rpartition("/")[2]
+    paths = (change.target, f"/etc/{change.target}.conf", f"/etc/sysconfig/{change.target}.conf")
+    rules = [line.text for lines in read_etc_files(store, change.node, paths.__contains__).values() for line in lines]
+    naming = [rule for rule in rules if name and names_any(rule, [name])]
+    return any(map(DROPS.search, naming or rules))
 
 
 def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:

@@ -1,4 +1,4 @@
-"""A change of a node's network is the cause of any connection that is lost right after it."""
+"""A change of a node's network is the cause of a connection that is lost right after it, if its rules are known."""
 
 import re
 
@@ -9,6 +9,7 @@ from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 
 LOAD = "nft -f /etc/rules.nft"
+RULES = {"n2/etc/rules.nft": "table a {\n policy drop\n}\n"}
 TIMED_OUT = "widgetd[700]: ERROR: could not connect to 192.0.2.9 port 5432: Connection timed out"
 
 
@@ -36,12 +37,12 @@ def test_a_change_that_is_old_elsewhere_or_for_another_port_is_not_blamed(tmp_pa
 
 def test_a_remote_node_needs_its_port(tmp_path):
     remote = primitive("shop", "ocf:pacemaker:remote", {"server": "192.0.2.9"})
-    lines = *operate(100, "start", "ok"), ran(1990, "ufw enable"), fail_monitor(2000)
-    assert "Allow port 3121 to 192.0.2.9" in tell(tmp_path, *lines, resources=remote).steps
+    lines = *operate(100, "start", "ok"), ran(1990, LOAD), fail_monitor(2000)
+    assert "Allow port 3121" in tell(tmp_path, *lines, resources=remote, files=RULES).steps
 
 
 @pytest.mark.slow
 def test_a_quorum_device_needs_its_port(tmp_path):
     said = "Server didn't send echo reply message on time", "Connect timeout", "Can't connect to qnetd host"
     lost = (line(2000 + 10 * at, f"corosync-qdevice[90]: {text}") for at, text in enumerate(said))
-    assert "Allow port 5403" in tell(tmp_path, ran(1990, LOAD), *lost, files=write_corosync_conf()).steps
+    assert "Allow port 5403" in tell(tmp_path, ran(1990, LOAD), *lost, files=write_corosync_conf() | RULES).steps

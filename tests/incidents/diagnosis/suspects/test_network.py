@@ -31,7 +31,8 @@ def lose_link(*nodes):
 @pytest.mark.slow
 def test_the_report_undoes_the_change_and_keeps_the_command_text(tmp_path):
     command = "nft -f /etc/`id`/<node>.nft"
-    told = tell(tmp_path, ran(1997, command), *lose_link("n1", "n2"), files=write_corosync_conf(), unfilled=["node"])
+    files = write_corosync_conf() | {"n2/etc/`id`/<node>.nft": "table a {\n policy drop\n}\n"}
+    told = tell(tmp_path, ran(1997, command), *lose_link("n1", "n2"), files=files, unfilled=["node"])
     state, act = told.said("cause")
     assert re.search("firewall .*changed on n2 at 10:33:17.* block .*Corosync", state)
     assert act == f"ops ran: {command}"
