@@ -1,4 +1,4 @@
-"""Word the interruptions of a cluster without an incident: who asked for them, and what they affected."""
+"""Word the interruptions of a cluster without an incident: whether they were requested, and what they affected."""
 
 from collections.abc import Iterator, Sequence
 
@@ -33,28 +33,12 @@ def name_review(entries: Sequence[Entry]) -> Prose:
 def describe_requests(entries: Sequence[Entry]) -> Iterator[Prose]:
     """Yield the sentences of the part "What happened"."""
     interruptions = [entry for entry in entries if _is_interruption(entry)]
-    if interruptions:
-        yield from _describe_requesters(entries, interruptions)
     fencings = [entry for entry in interruptions if entry.is_fencing and entry.node]
     if fencings and all(_is_in_standby(entries, fencing) for fencing in fencings):
         nodes = [*{fencing.node or "" for fencing in fencings}]
         yield say("`<nodes>` <was> in standby mode at the time of the fencing", nodes=nodes, was=be(nodes))
     if interruptions and name_review(entries) and all(_find_request(entries, entry) for entry in interruptions):
         yield ["The cluster did not fence or recover anything of its own accord."]
-
-
-def _describe_requesters(entries: Sequence[Entry], interruptions: Sequence[Entry]) -> Iterator[Prose]:
-    """Yield who asked for the interruptions, if each of them followed an act of administration."""
-    requests = [request for entry in interruptions if (request := _find_request(entries, entry))]
-    if len(requests) < len(interruptions):
-        return
-    users = {request.details.user for request in requests}
-    subject = "Each interruption" if interruptions[1:] else "The interruption"
-    if all(users) and all(request.kind == "command" for request in requests):
-        template = f"{subject} followed a command by user{'s' if len(users) > 1 else ''} `<users>`"
-        yield say(template, users=[*users])
-    else:
-        yield [f"{subject} followed a command or a change by an administrator."]
 
 
 def _is_interruption(entry: Entry) -> bool:
