@@ -7,7 +7,7 @@ from pcmklog.analyze import analyze, evidence
 from pcmklog.incidents.comparisons.changes.candidates import Candidate
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, list_linked_changes, rank_all_changes
 from pcmklog.incidents.comparisons.changes.surroundings import link_companions
-from pcmklog.incidents.comparisons.changes.value import CommandRan, Failed, Link, RankedChange
+from pcmklog.incidents.comparisons.changes.value import Failed, Link, RankedChange
 from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.objects import NamedObject, list_objects, rate_match
@@ -34,13 +34,13 @@ def find_since(tmp_path, *lines):
 
 
 def candidate(command, at, node="n1"):
-    change = RankedChange(at=at, node=node, act=CommandRan(command), proof=Line(1, int(at)))
+    change = RankedChange(at=at, node=node, act=(command,), proof=Line(1, int(at)))
     return Candidate(change, Activity(at, node, "command", "", command, change.proof), list_objects(command))
 
 
 def rank(candidates, **scope):
     ranked = rank_all_changes(candidates, Linker([ARCHIVE]), Scope(at=1000.0, bounds={"n1": 100.0}, **scope))
-    return [one.change.act.command for one in ranked if not one.change.is_cleared]
+    return [one.change.act[0] for one in ranked if not one.change.is_cleared]
 
 
 @pytest.mark.parametrize(
@@ -88,7 +88,7 @@ def test_a_change_on_shared_storage_counts_from_any_node():
     changes = [candidate("mv /srv/archive/wal /tmp/x", 200, "n2"), candidate("useradd guest", 300, "n2")]
     scope = Scope(at=1000.0, bounds={"n1": 100.0}, shared_directories=["/srv/archive"])
     linked = list_linked_changes(changes, Linker([ARCHIVE]), scope)
-    assert [one.change.act.command for one in linked] == ["mv /srv/archive/wal /tmp/x"]
+    assert [one.change.act[0] for one in linked] == ["mv /srv/archive/wal /tmp/x"]
 
 
 def test_the_linked_command_is_first_among_unrelated_and_reading_ones(tmp_path):
@@ -103,7 +103,7 @@ def test_the_linked_command_is_first_among_unrelated_and_reading_ones(tmp_path):
     )
     first = since.changes[0].change
     assert (since.failed.operation, since.success.node) == ("start", "n2")
-    assert (first.act, first.link.kind) == (CommandRan("reindex /srv/shop/data"), "parameter")
+    assert (first.act, first.link.kind) == (("reindex /srv/shop/data",), "parameter")
     assert not any(lead.change.is_linked for lead in since.changes[1:])
 
 
@@ -250,7 +250,7 @@ def test_the_evidence_begins_with_the_linked_change_of_the_report_and_has_all_ot
         sudo(860, "/usr/sbin/useradd peer", "n1"),
         *start(900, "error"),
     )
-    assert since.changes[0].change.act.command == "reindex /srv/shop/data"
+    assert since.changes[0].change.act[0] == "reindex /srv/shop/data"
     texts = [row["text"].removeprefix("ops ran: ") for row in evidence([tmp_path], summary=False)["changed"]]
     assert texts == ["reindex /srv/shop/data", "systemctl restart ssh", "useradd peer", "useradd early"]
 

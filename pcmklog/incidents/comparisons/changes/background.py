@@ -8,11 +8,10 @@ from collections.abc import Collection, Iterable, Iterator
 from math import inf
 
 from pcmklog.incidents.comparisons.busy_times import find_occasion
-from pcmklog.incidents.comparisons.changes import value
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, describe_job, list_cluster_words
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.changes.subsystems import list_subsystems
-from pcmklog.incidents.comparisons.changes.value import RankedChange
+from pcmklog.incidents.comparisons.changes.value import Act, RankedChange
 from pcmklog.incidents.comparisons.changes.weights import HARMLESS, MINOR, UNKNOWN_EFFECT, USUAL
 from pcmklog.incidents.comparisons.focus import AFTER_S, Focus
 from pcmklog.incidents.comparisons.lead import UnitsChanged
@@ -50,16 +49,15 @@ def list_background(store: Store, focus: Focus, relations: Relations, known: Col
     return [one for one in found if one.change.at is None or one.change.at <= focus.until]
 
 
-def _is_known_stop(step: UnitChange, known: Collection[tuple[str | None, value.Act]]) -> bool:
-    return step.action in ("stopping", "stopped") and (step.node, value.UnitChanged("stopped", step.name)) in known
+def _is_known_stop(step: UnitChange, known: Collection[tuple[str | None, Act]]) -> bool:
+    return step.action in ("stopping", "stopped") and (step.node, ("stopped", step.name)) in known
 
 
 def _list_cib_changes(store: Store) -> Iterator[Candidate]:
     for update in read_changes(store):
         if not update.by_hand:
             continue
-        act = value.ClusterConfigured(update.edits)
-        change = RankedChange(at=update.ts, node=update.node, act=act, proof=update.proof)
+        change = RankedChange(at=update.ts, node=update.node, act=(update.edits,), proof=update.proof)
         words = list_cluster_words(" ".join((update.command, *update.owners, *update.list_terms())))
         if update.created or max(len(update.edits), len(update.owners)) > MANY_EDITS:
             weight = HARMLESS
@@ -72,8 +70,7 @@ def _list_cluster_commands(store: Store) -> Iterator[Candidate]:
     """Yield the commands that stop or start the cluster software."""
     for activity in read_administration(store):
         if activity.kind == "command" and is_command_of_kind(activity.subject, "stops_cluster", "starts_cluster"):
-            act = value.HostEvent(activity.text)
-            change = RankedChange(at=activity.ts, node=activity.node, act=act, proof=activity.proof)
+            change = RankedChange(at=activity.ts, node=activity.node, act=(activity.text,), proof=activity.proof)
             weight = USUAL if is_command_of_kind(activity.subject, "stops_cluster") else MINOR
             yield Candidate(change, activity, list_cluster_words(activity.subject), weight)
 
@@ -87,15 +84,13 @@ def _list_host_events(store: Store, focus: Focus) -> Iterator[Candidate]:
         if session.ts is None or (session.until or session.ts) < since:
             continue
         is_open = session.ts <= focus.onset <= (session.until or session.ts + LOOK_BACK_S) + BEFORE_S
-        act = value.HostEvent(f"login {session.user} {session.origin}")
+        act = (f"login {session.user} {session.origin}",)
         change = RankedChange(at=session.ts, node=session.node, act=act, proof=session.proof)
         yield Candidate(change, session, (), MINOR if is_open else HARMLESS)
     for activity in read_activities(store, since, focus.until):
         if activity.kind in ("command", "package", "boot") or activity.proof in listed:
             continue
-        change = RankedChange(
-            at=activity.ts, node=activity.node, act=value.HostEvent(activity.text), proof=activity.proof
-        )
+        change = RankedChange(at=activity.ts, node=activity.node, act=(activity.text,), proof=activity.proof)
         if activity.kind == "login":
             yield Candidate(change, activity, (), HARMLESS)
         else:
@@ -136,9 +131,9 @@ def _describe_units(
 
 
 def _make_unit_candidate(first: UnitChange, units: UnitsChanged) -> Candidate:
-    act = value.HostEvent(" ".join((units.action, *units.names)))
+    act = (" ".join((units.action, *units.names)),)
     objects = tuple(NamedObject("unit", name.removesuffix(".service")) for name in units.names)
-    change = RankedChange(at=first.ts, node=first.node, tool="systemd", act=act, proof=first.proof)
+    change = RankedChange(at=first.ts, node=first.node, act=act, proof=first.proof)
     return Candidate(change, units, objects, UNKNOWN_EFFECT)
 
 

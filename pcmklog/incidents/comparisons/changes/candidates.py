@@ -10,7 +10,6 @@ from typing import Literal, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once
 from pcmklog.incidents.comparisons.busy_times import find_occasion
-from pcmklog.incidents.comparisons.changes import value
 from pcmklog.incidents.comparisons.changes.subsystems import is_listed_as, list_subsystems
 from pcmklog.incidents.comparisons.changes.value import RankedChange
 from pcmklog.incidents.comparisons.changes.weights import MINOR, UNKNOWN_EFFECT, USUAL, weigh_command
@@ -33,7 +32,6 @@ from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
-from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
@@ -91,10 +89,14 @@ class Candidate(NamedTuple):
         return any(effect.kind == "written" and is_listed_as("deferred", effect.target) for effect in self.effects)
 
     @property
+    def is_of_cib(self) -> bool:
+        """Whether it is an update of the CIB."""
+        return isinstance(self.record, CibChange)
+
+    @property
     def is_cluster_wide(self) -> bool:
         """Whether it acts on all nodes, wherever it was made."""
-        is_of_tool = any(one.kind == "cluster word" for one in self.objects)
-        return is_of_tool or isinstance(self.change.act, value.ClusterConfigured)
+        return self.is_of_cib or any(one.kind == "cluster word" for one in self.objects)
 
 
 def list_candidates(store: Store, nodes: Sequence[str], until: float) -> list[Candidate]:
@@ -164,7 +166,7 @@ def _add_own_files(store: Store, package: Candidate) -> Candidate:
 
 
 def _list_packages(activities: Sequence[Activity]) -> tuple[list[Candidate], set[object]]:
-    """Return the package changes with the user who made them, and the proofs of the commands that they replace."""
+    """Return the package changes, and the proofs of the commands that they replace."""
     packages: list[Candidate] = []
     replaced: set[object] = set()
     runs: dict[str | None, list[Activity]] = {}
@@ -174,41 +176,32 @@ def _list_packages(activities: Sequence[Activity]) -> tuple[list[Candidate], set
             runs[activity.node] = [*(one for one in recent if activity.ts - one.ts <= SAME_ACT_S), activity]
         elif activity.kind == "package":
             replaced.update(one.proof for one in recent)
-            author = next((one for one in reversed(recent) if not one.is_anonymous), None)
-            packages.append(_describe_package(activity, author))
+            packages.append(_describe_package(activity))
     return packages, replaced
 
 
-def _describe_package(activity: Activity, author: Activity | None) -> Candidate:
+def _describe_package(activity: Activity) -> Candidate:
     old, new = activity.old_version, activity.new_version
     verb = activity.verb
     if verb == "changed":
         verb = "reinstalled" if old == new else "upgraded" if natural(old) < natural(new) else "downgraded"
-    act = value.PackageChanged(verb, activity.subject, old, new)  # type: ignore[arg-type]
-    tool = TOOLS.get(author.tool, "") if author else ""
-    change = RankedChange(at=activity.ts, node=activity.node, tool=tool, act=act, proof=activity.proof)
+    change = RankedChange(
+        at=activity.ts, node=activity.node, act=(verb, activity.subject, old, new), proof=activity.proof
+    )
     classes = list_subsystems(f"package {verb} {activity.subject}")
     return Candidate(change, activity, (NamedObject("package", activity.subject), *classes))
 
 
 def _describe_command(activity: Activity) -> Candidate | None:
-    change = RankedChange(
-        at=activity.ts, node=activity.node, act=value.CommandRan(activity.subject), proof=activity.proof
-    )
+    change = RankedChange(at=activity.ts, node=activity.node, act=(activity.subject,), proof=activity.proof)
     if activity.is_equivalent and (effects := list_effects(activity)):  # a package manager replaced a file
-        act = value.FileModified(effects[0].target)
-        change = RankedChange(at=activity.ts, node=activity.node, tool=activity.user, act=act, proof=activity.proof)
+        change = replace(change, act=(effects[0].target,))
     return _read_command(change, activity, activity)
 
 
 def _describe_host_change(host: HostChange) -> Candidate | None:
-    tool = TOOLS.get(host.tool, "" if host.tool in ("history", "audit") else host.tool)
-    act = (
-        value.CommandRan(host.command)
-        if host.command
-        else value.ModuleApplied(host.action, host.targets, host.arguments)
-    )
-    change = RankedChange(at=host.ts, node=host.node, tool=tool, act=act, proof=host.proof)
+    act = (host.command,) if host.command else (host.action, host.targets, host.arguments)
+    change = RankedChange(at=host.ts, node=host.node, act=act, proof=host.proof)
     if line := host.command or host.equivalent:  # an equivalent command only serves to classify the task
         activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
         return _read_command(change, host, activity._replace(tool=host.tool, is_undated=host.ts is None))
@@ -229,8 +222,7 @@ def _read_command(change: RankedChange, record: Record, activity: Activity) -> C
     if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only the names of the cluster can match these words
         return Candidate(change, record, list_cluster_words(command), weigh_command(command, ()), needs_link=True)
     if is_command_of_kind(command, "reboots"):
-        act = value.NodeRebooted(command) if isinstance(change.act, value.CommandRan) else change.act
-        return Candidate(replace(change, act=act), record, (), USUAL)
+        return Candidate(change, record, (), USUAL)
     effects = tuple(list_effects(activity))
     objects = [*list_objects(command)]
     if effects:
@@ -281,8 +273,7 @@ def _list_cib_changes(store: Store) -> Iterator[Candidate]:
         values = [one for one in update.values if one.kind in ("parameter", "operation")]
         if not update.by_hand or update.program or not values:
             continue
-        act = value.ClusterConfigured(update.edits)
-        change = RankedChange(at=update.ts, node=update.node, act=act, proof=update.proof)
+        change = RankedChange(at=update.ts, node=update.node, act=(update.edits,), proof=update.proof)
         owners = dict.fromkeys(NamedObject("resource", one.owner) for one in values)
         is_minor = all(one.kind == "operation" or one.owner in update.created for one in values)
         yield Candidate(change, update, tuple(owners), MINOR if is_minor else USUAL, needs_link=True)
@@ -291,7 +282,9 @@ def _list_cib_changes(store: Store) -> Iterator[Candidate]:
 def _list_files(store: Store, until: float) -> Iterator[Candidate]:
     for file in list_written_files(store):
         if file.ts <= until:
-            change = RankedChange(at=file.ts, node=file.node, act=value.FileModified(file.path), proof=file.proof)
+            change = RankedChange(
+                at=file.ts, node=file.node, act=(file.path,), proof=file.proof, is_only_file_time=True
+            )
             objects = NamedObject("path", file.path), *list_subsystems(file.path)
             yield Candidate(change, FileWritten(file.path), objects, UNKNOWN_EFFECT, needs_link=True)
 
@@ -304,8 +297,7 @@ def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
         name, verb = step.name.removesuffix(".service"), VERBS[step.action]
         if step.is_base_system or name in load_footprints()["daemon"] or _is_orderly(store, step):
             continue
-        act = value.UnitChanged(verb, step.name)
-        change = RankedChange(at=step.ts, node=node, tool="systemd", act=act, proof=step.proof)
+        change = RankedChange(at=step.ts, node=node, act=(verb, step.name), proof=step.proof)
         commands = " ".join(line.text for line in list_unit_commands(store, node, step.unit))
         objects = NamedObject("unit", name), *_list_specific(f"{step.description} {commands}")
         record = UnitsChanged((step.name,), "stopping" if step.action == "stopping" else verb)
@@ -334,7 +326,7 @@ def describe_job(store: Store, run: JobRun) -> Candidate:
     """Return the run of a job, with the objects of its command and of its collected script."""
     lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
     objects = dict.fromkeys(one for line in lines for one in _list_specific(line))
-    change = RankedChange(at=run.began, node=run.node, act=value.JobRan(run.name), proof=run.proof)
+    change = RankedChange(at=run.began, node=run.node, act=(run.name,), proof=run.proof)
     return Candidate(change, run, tuple(objects), UNKNOWN_EFFECT, needs_link=True)
 
 

@@ -8,14 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.comparisons.changes.candidates import WORKLOAD, Candidate
 from pcmklog.incidents.comparisons.changes.subsystems import is_narrow
-from pcmklog.incidents.comparisons.changes.value import (
-    ClusterConfigured,
-    FileModified,
-    Link,
-    LinkKind,
-    RankedChange,
-    Strength,
-)
+from pcmklog.incidents.comparisons.changes.value import Link, LinkKind, RankedChange, Strength
 from pcmklog.incidents.comparisons.changes.weights import HARMLESS, UNKNOWN_EFFECT
 from pcmklog.incidents.comparisons.objects import SAME_NAME, NamedObject, list_match_keys, rate_match
 from pcmklog.state.history.change import is_within
@@ -238,7 +231,7 @@ def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker
     elif linker.has_error_class and not classes and is_narrow(candidate.objects):
         weight *= OF_OTHER_CLASS
     weaker, stronger = sorted((_add_points(objects), _add_points(classes)))
-    link = best.link._replace(kind="definition") if isinstance(change.act, ClusterConfigured) else best.link
+    link = best.link._replace(kind="definition") if candidate.is_of_cib else best.link
     is_direct = bool(objects) and (bool(classes) or link.kind not in INDIRECT_LINKS)
     is_convincing = is_direct and weight >= UNKNOWN_EFFECT and best.shared.kind != "word"
     return Rated(
@@ -286,10 +279,9 @@ def _weigh_time(candidate: Candidate, matches: Sequence[Match], scope: Scope) ->
         return 1.0
     is_cleared = change.node in scope.cleared or scope.cleared.issuperset(scope.bounds)
     is_unrelated = all(match.shared.kind == "subsystem part" for match in matches)
-    if (is_cleared and not candidate.is_deferred) or is_unrelated or isinstance(change.act, ClusterConfigured):
+    if (is_cleared and not candidate.is_deferred) or is_unrelated or candidate.is_of_cib:
         return 0.0
-    is_only_modified = isinstance(change.act, FileModified) and not change.tool
-    return BEFORE_SUCCESS * (INSTALLATION if is_only_modified else 1.0)
+    return BEFORE_SUCCESS * (INSTALLATION if change.is_only_file_time else 1.0)
 
 
 def _weigh_rarity(rated: Rated, sharers: int) -> Rated:

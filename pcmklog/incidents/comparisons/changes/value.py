@@ -33,70 +33,8 @@ class LastSuccess(NamedTuple):
     operation: str = ""
 
 
-class CommandRan(NamedTuple):
-    """A command was run, and is quoted as it was logged.  A task is a `ModuleApplied`."""
-
-    command: str
-
-
-class ModuleApplied(NamedTuple):
-    """A configuration management tool ran a task with a module or a resource type, and logged these `arguments`."""
-
-    module: str
-    targets: tuple[str, ...]
-    arguments: str = ""
-
-
-class PackageChanged(NamedTuple):
-    """A package changed.  A version is empty if the log does not have it."""
-
-    verb: Literal["installed", "upgraded", "downgraded", "reinstalled", "updated", "removed"]
-    package: str
-    old_version: str = ""
-    new_version: str = ""
-
-
-class NodeRebooted(NamedTuple):
-    """A command rebooted the node or shut it down."""
-
-    command: str
-
-
-class UnitChanged(NamedTuple):
-    """systemd started or stopped a unit."""
-
-    verb: Literal["started", "stopped"]
-    unit: str
-
-
-class FileModified(NamedTuple):
-    """A tool wrote a file, or only the modification time of the file shows a change."""
-
-    path: str
-
-
-class JobRan(NamedTuple):
-    """A scheduled job ran."""
-
-    job: str
-
-
-class ClusterConfigured(NamedTuple):
-    """The CIB was changed."""
-
-    edits: tuple[str, ...]
-
-
-class HostEvent(NamedTuple):
-    """A login, an action of the hypervisor, or another event around the failure."""
-
-    event: str
-
-
-Act = (
-    CommandRan | ModuleApplied | PackageChanged | NodeRebooted | UnitChanged | FileModified | JobRan | ClusterConfigured
-    | HostEvent
-)  # fmt: skip
+Act = tuple[object, ...]
+"""What was done, such as a command line, or a package with its versions.  The repeats of a change have equal acts."""
 
 
 class Link(NamedTuple):
@@ -111,11 +49,10 @@ NO_LINK = Link("none")
 
 @dataclass(frozen=True, kw_only=True)
 class RankedChange:
-    """One entry of the list.  `tool` is empty if the log identifies none."""
+    """One entry of the list."""
 
     at: float | None
     node: str | None
-    tool: str = ""
     act: Act
     proof: Line
     shared: NamedObject | None = None
@@ -123,11 +60,7 @@ class RankedChange:
     strength: Strength = "none"  # a strong link is shown even next to a root cause
     other_nodes: tuple[str, ...] = ()  # on which the same change was made
     is_cleared: bool = False  # a later success shows that it was harmless
-
-    @property
-    def is_only_file_time(self) -> bool:
-        """Whether nothing but the modification time of a file shows it, which does not say what was changed."""
-        return isinstance(self.act, FileModified) and not self.tool
+    is_only_file_time: bool = False  # only the modification time of a file shows it, and not what was changed
 
     @property
     def is_linked(self) -> bool:
