@@ -31,6 +31,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.units import name_service
+from pcmklog.state.spans import merge_spans
 from pcmklog.store import Store, once
 
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none
@@ -111,8 +112,8 @@ class Disruptions:
             if harm.began <= last.recovered:
                 began, ended = self._all.pop().began, max(ended, last.ended)
             self._all.append(Disruption(began, ended, self._dc.find_rest(ended)))
-        self._unhandled = _merge_spans((harm.noticed, harm.handled + REACTION_S) for harm in counted)
-        self._at_work = _merge_spans((harm.noticed, self._dc.find_reaction_end(harm.handled)) for harm in counted)
+        self._unhandled = merge_spans((harm.noticed, harm.handled + REACTION_S) for harm in counted)
+        self._at_work = merge_spans((harm.noticed, self._dc.find_reaction_end(harm.handled)) for harm in counted)
         self._harms = counted
         self._open = [harm for harm in counted if harm.ended == inf]
         followed = pairwise((*self._all, Disruption(inf, inf, inf)))
@@ -349,16 +350,6 @@ def _end_if_left_out(harm: Harm, shutdowns: TimeIndex, dc: DcActivity) -> Harm:
     shutdown = next(later, None)
     rest = find_last(dc.idle, shutdown.ts) if shutdown else -inf
     return harm._replace(ended=rest) if rest >= harm.handled else harm
-
-
-def _merge_spans(spans: Iterable[tuple[float, float]]) -> list[tuple[float, float]]:
-    merged: list[tuple[float, float]] = []
-    for since, until in sorted(spans):
-        if merged and since <= merged[-1][1]:
-            merged[-1] = merged[-1][0], max(until, merged[-1][1])
-        else:
-            merged.append((since, until))
-    return merged
 
 
 def _is_within(spans: Sequence[tuple[float, float]], since: float, until: float) -> bool:

@@ -16,6 +16,7 @@ from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside
 from pcmklog.state.nodes.absences import Absence
+from pcmklog.state.spans import Span, merge_spans
 from pcmklog.store import Row, Store
 
 MAX_FINDINGS, MAX_OUTAGES, MAX_LASTING = 8, 4, 2  # whose times are moments
@@ -23,8 +24,6 @@ BEFORE_S, AFTER_S = 120.0, 3.0  # around a moment, in which every line is read
 LONGEST_UNCERTAINTY_S = 600.0  # between the bounds of an outage's begin
 NEAR_S, DOUBLINGS = 10.0, 10  # nearness ends after so many doublings of that distance
 FOR_OTHER_MOMENT, FOR_OTHER_NODE, JUST_AFTER = 0.85, 0.75, 0.4
-
-Span = tuple[float, float]
 
 
 class Moment(NamedTuple):
@@ -190,14 +189,3 @@ def _locate_failure(subject: Subject) -> Moment:
     at = subject.until - AFTER_S if is_operation(finding) else finding.at or subject.until
     has_run = is_operation(finding) and finding.operation != "monitor"
     return Moment(min(subject.began, at) if has_run else at, at, finding.node)
-
-
-def merge_spans(spans: Iterable[Span]) -> list[Span]:
-    """Return the time ranges in order, those that overlap as one."""
-    merged: list[Span] = []
-    for since, until in sorted(spans):
-        if merged and since <= merged[-1][1]:
-            merged[-1] = merged[-1][0], max(until, merged[-1][1])
-        else:
-            merged.append((since, until))
-    return merged

@@ -8,6 +8,7 @@ from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import GRAVE, Finding, Section
+from pcmklog.state.spans import merge_spans
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
@@ -31,7 +32,7 @@ def collect_transitions(
             spans.append((incident, own, span))
     list_once = cache(list_plans)
     for incident, own, (began, ended) in spans:
-        ranges = _merge_spans(span for _, of, span in spans if of is own)
+        ranges = _list_ranges(span for _, of, span in spans if of is own)
         since, until = max(one for one in ranges if one[0] <= began - LOOK_BACK_S)
         plans = [one for one in list_once(own, since, until) if one.actions and one.until >= began and one.ts <= ended]
         shown = []
@@ -44,20 +45,13 @@ def collect_transitions(
     return rows
 
 
-def _merge_spans(spans: Iterable[tuple[float, float]]) -> list[tuple[float, float]]:
+def _list_ranges(spans: Iterable[tuple[float, float]]) -> list[tuple[float, float]]:
     """Return the time ranges whose plans are listed; incidents that are near each other share one.
 
-    >>> _merge_spans([(20000, 20010), (3000, 3010), (2000, 2010)])
+    >>> _list_ranges([(20000, 20010), (3000, 3010), (2000, 2010)])
     [(200.0, 7510.0), (18200.0, 24510.0)]
     """
-    ranges: list[tuple[float, float]] = []
-    for began, ended in sorted(spans):
-        since, until = began - LOOK_BACK_S, ended + LOOK_AHEAD_S
-        if ranges and since <= ranges[-1][1]:
-            ranges[-1] = ranges[-1][0], max(ranges[-1][1], until)
-        else:
-            ranges.append((since, until))
-    return ranges
+    return merge_spans((began - LOOK_BACK_S, ended + LOOK_AHEAD_S) for began, ended in spans)
 
 
 def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, float] | None:
