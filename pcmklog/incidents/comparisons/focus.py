@@ -110,13 +110,11 @@ def focus_on_incident(
     chosen = _choose_findings(incident, own)
     subjects = [subject for finding in chosen if (subject := describe_subject(store, finding))]
     outages = sorted(incident.outages, key=lambda row: row.began)
-    moments = {*map(_locate_failure, subjects), *map(_locate_outage, outages[:MAX_OUTAGES])}
-    if not moments:
+    ordered = _list_moments(subjects, outages)
+    if not ordered:
         return None
-    ordered = sorted(moments, key=lambda moment: (moment.at, moment.began, moment.node or ""))
     lasting = _list_lasting(ordered[0].at, incident, by_id, incidents)
     failed = dict.fromkeys(strip_instance(name) for finding in chosen for name in finding.resources)
-    others = (other for other in incidents if other.id != incident.id)
     focus = Focus(
         tuple(ordered),
         max(incident.recovered or incident.ended or 0.0, ordered[-1].at) + AFTER_S,
@@ -126,10 +124,19 @@ def focus_on_incident(
         tuple(failed),
         tuple(dict.fromkeys(row.resource for row in outages if row.resource not in failed)),
         tuple(absence for absence in incident.absences if not absence.is_planned),
-        tuple((other.began, other.ended) for other in others if other.began and other.ended),
+        _list_spans(other for other in incidents if other.id != incident.id),
         tuple(Moment(finding.at, finding.at, finding.node) for finding in lasting if finding.at is not None),
     )
     return _add_failures(store, focus, by_id.get(incident.root), by_id.get(incident.headline), own)
+
+
+def _list_moments(subjects: Iterable[Subject], outages: Sequence[Row]) -> list[Moment]:
+    moments = {*map(_locate_failure, subjects), *map(_locate_outage, outages[:MAX_OUTAGES])}
+    return sorted(moments, key=lambda moment: (moment.at, moment.began, moment.node or ""))
+
+
+def _list_spans(incidents: Iterable[Incident]) -> tuple[Span, ...]:
+    return tuple((incident.began, incident.ended) for incident in incidents if incident.began and incident.ended)
 
 
 def _add_failures(
@@ -176,11 +183,10 @@ def focus_on_span(
 ) -> Focus:
     """Return the focus on a time range, whose middle counts most; the `findings` have no time of their own."""
     middle = (since + until) / 2
-    spans = ((other.began, other.ended) for other in incidents if other.began and other.ended)
     moments = Moment(middle, middle), Moment(min(since + BEFORE_S, middle + 2), max(middle + 2, until - AFTER_S))
     nodes = frozenset(filter(None, (node for finding in findings for node in (finding.node, *finding.nodes))))
     resources = tuple(dict.fromkeys(name for finding in findings for name in finding.resources))
-    troubled = tuple(span for span in spans if span[1] < since)
+    troubled = tuple(span for span in _list_spans(incidents) if span[1] < since)
     return Focus(moments, until, nodes, tuple(findings), resources=resources, troubled=troubled)
 
 

@@ -39,7 +39,7 @@ LIMITS = {
 }
 
 
-def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
+def describe_subject(subject: object) -> str:  # noqa: PLR0911 - one case for each kind
     """Return what a lead is about; its time, node and source stand beside it."""
     match subject:
         case Activity():
@@ -56,6 +56,13 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
             return UNIT_ACTIONS[subject.action].format(list_first(subject.names, MAX_UNITS))
         case leads.FileWritten():
             return f"{subject.path} was written"
+        case _:
+            return _describe_difference(subject)
+
+
+def _describe_difference(subject: object) -> str:  # noqa: PLR0911 - one case for each kind
+    """Return the subject of a lead in the lists `new` and `differs`."""
+    match subject:
         case leads.NewLine():
             old = f" (at the last good startup: {', '.join(subject.old_addresses)})" * bool(subject.old_addresses)
             return _quote(subject.line) + old
@@ -64,9 +71,8 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
         case leads.LastLine():
             return f"last log line before the node was lost: {_quote(subject.line)}"
         case leads.LinesDiffer():
-            return f"{subject.name} differs between the nodes" + f" (in {subject.more:,} more lines)" * bool(
-                subject.more
-            )
+            more = f" (in {subject.more:,} more lines)" * bool(subject.more)
+            return f"{subject.name} differs between the nodes{more}"
         case leads.ContentDiffers():
             return _describe_copies(subject)
         case leads.ValuesDiffer():
@@ -75,6 +81,13 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
             parts = (("started", subject.added), ("did not successfully start", subject.missing))
             said = " and ".join(f"{verb} {list_first(names, MAX_UNITS)}" for verb, names in parts if names)
             return f"unlike the boot before, this one {said}"
+        case _:
+            return _describe_state(subject)
+
+
+def _describe_state(subject: object) -> str:  # noqa: PLR0911 - one case for each kind
+    """Return the subject of a lead in the list `stands`."""
+    match subject:
         case leads.Configured():
             return _describe_configuration(subject)
         case leads.FileQuoted():

@@ -43,21 +43,33 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     misfits = [one for one in match_lines(case.store, output) if one.problem.packages and one.confirmation]
     matches += (one for one in misfits if all(one.problem != other.problem for other in matches))
     first += (record.proof for one in misfits for record in one.records)
+    chosen = _choose_rivals(_rank_matches(matches, first, claims))
+    advised = chosen if is_short_input(case.store) else chosen[:1]
+    remedies = (_advise(root, one, has_rivals=len(chosen) > 1) for one in advised)
+    return Link((*map(_claim, chosen), *_list_versions(case, chosen)), remedies=tuple(remedies))
+
+
+def _rank_matches(matches: Sequence[Match], first: Sequence[Proof], claims: Sequence[AnyClaim]) -> list[Match]:
+    """Return the problems that add to the claims: the confirmed ones, and then in the order of the `first` lines."""
     places = {proof: place for place, proof in reversed([*enumerate(first)])}
+    has_candidates = any(one.role == "candidate" and isinstance(one, Conclusion | RuleStates) for one in claims)
 
     def find_place(match: Match) -> float:
         return min(places.get(record.proof, inf) for record in match.records)
 
-    has_candidates = any(one.role == "candidate" and isinstance(one, Conclusion | RuleStates) for one in claims)
-    bugs = [one for one in matches if one.problem.kind == "bug" and (one.confirmation or not _is_proven(claims))]
-    setups = (one for one in matches if one.problem.kind == "setup" and find_place(one) < inf)
-    fitting = {*bugs, *(one for one in setups if one.confirmation or not has_candidates)}
-    ranked = sorted((one for one in matches if one in fitting), key=lambda one: (not one.confirmation, find_place(one)))
+    def adds_to_claims(match: Match) -> bool:
+        if match.problem.kind == "bug":
+            return bool(match.confirmation) or not _is_proven(claims)
+        is_setup_of_first_fault = match.problem.kind == "setup" and find_place(match) < inf
+        return is_setup_of_first_fault and (bool(match.confirmation) or not has_candidates)
+
+    return sorted(filter(adds_to_claims, matches), key=lambda one: (not one.confirmation, find_place(one)))
+
+
+def _choose_rivals(ranked: Sequence[Match]) -> list[Match]:
+    """Return the best problem alone if it is confirmed, or else with the others that share a line with it."""
     rivals = [one for one in ranked if not {*one.records}.isdisjoint(ranked[0].records)]
-    chosen = rivals[: 1 if rivals and rivals[0].confirmation else MAX_CANDIDATES]
-    advised = chosen if is_short_input(case.store) else chosen[:1]
-    remedies = (_advise(root, one, has_rivals=len(chosen) > 1) for one in advised)
-    return Link((*map(_claim, chosen), *_list_versions(case, chosen)), remedies=tuple(remedies))
+    return rivals[: 1 if rivals and rivals[0].confirmation else MAX_CANDIDATES]
 
 
 def _drop_foreign(case: Case, root: Finding, matches: Sequence[Match]) -> list[Match]:

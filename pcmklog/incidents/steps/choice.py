@@ -25,15 +25,9 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.done import has_booted
-from pcmklog.incidents.steps.remedies import (
-    apply_remedy,
-)
+from pcmklog.incidents.steps.remedies import apply_remedy
 from pcmklog.incidents.steps.stack import advise_after_start
-from pcmklog.incidents.steps.without_cause import (
-    PRESENT_STATE,
-    advise_without_cause,
-    is_inquiry,
-)
+from pcmklog.incidents.steps.without_cause import PRESENT_STATE, advise_without_cause, is_inquiry
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step
@@ -79,15 +73,19 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
         settled.add(CAUSE)
     for offer, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
         action = _drop_inquiry(store, report, offer)
-        goals = {goal.name for other in chosen for goal in other.step.goals}
-        started = list_started(chosen)
-        rules_steps = [other.step for other in chosen if other.fault is action.fault]
-        is_told = action.fault is not None and find_first_safe_step(action.fault.steps) in rules_steps
-        if (action.step.text or action.step.goals) and not is_told and about not in settled | goals | started:
+        if about not in settled and _adds_to(chosen, action, about):
             origin = (action.fault.code,) if action.fault else ()
             chosen.insert(0 if is_first else len(chosen), action._replace(origin=origin))
     chosen += [*_list_settings_of_new_stack(chosen)]
     return [*chosen, *_list_boot_settings(store, report, [action.step for action in chosen])]
+
+
+def _adds_to(chosen: Sequence[Action], action: Action, about: str) -> bool:
+    """Return whether a rule's step asks for something that the chosen steps do not cover."""
+    covered = {goal.name for other in chosen for goal in other.step.goals} | list_started(chosen)
+    rules_steps = [other.step for other in chosen if other.fault is action.fault]
+    is_given = action.fault is not None and find_first_safe_step(action.fault.steps) in rules_steps
+    return bool(action.step.text or action.step.goals) and not is_given and about not in covered
 
 
 def _drop_inquiry(store: Store, report: IncidentReport, action: Action) -> Action:

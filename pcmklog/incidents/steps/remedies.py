@@ -1,7 +1,7 @@
 """Turn the remedy of a cause into a step, with the restart or cleanup that has to follow it."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from math import inf, nextafter
 from typing import TYPE_CHECKING
 
@@ -54,57 +54,81 @@ LOOKS_AT_MOUNT = frozenset(("list-mount-users", "list-loop-devices", "list-mount
 """The commands that show something only on the node on which a file system is mounted."""
 
 
+@dataclass
+class _Draft:
+    """The step for a remedy before it is rendered."""
+
+    repair: str
+    values: dict[str, str]
+    restores: bool
+    goals: list[str] = field(default_factory=list)
+    clears_first: bool = False  # a leftover constraint has to be removed before the cleanup
+
+
 def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterator[Action]:
     """Yield a remedy as a step, with what has to follow it in the last known state.
 
     The resource of a failure may have failed again, and on other nodes.
     """
-    finding, repair, values = remedy.failure or report.root, remedy.step, dict(remedy.values)
-    restores = remedy.restores and not is_restored(store, report)
-    left = _find_leftover(store, finding) if remedy.failure else None
-    clears_first = False
-    sequels: list[str] = []  # goals
-    if remedy.failure is not None:
-        if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
-            return  # the rule's advice says more
-        name = finding.resources[0] if is_operation(finding) else None  # one finding may have several resources
-        own = [replace(one, resources=finding.resources) for one in report.findings if name in one.resources]
-        blocked = [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
-        values = {
-            "node": listing(dict.fromkeys(one.node for one in (finding, *blocked) if one.node not in (None, NOBODY))),
-            **values,
-        }
-        if RESTORES_PATH in repair and is_supplied(read_effects(store), values.get("path", ""), (finding, *blocked)):
-            repair = ""
-        if _was_ended_by_fencing(store, finding):
-            repair, restores = continue_sentence(FENCED, repair) if repair and remedy.restores else repair, False
-            values |= _follow_mount(store, remedy, finding)
-        elif is_operation(finding):
-            sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
-            restores |= bool(sequels)
-            is_up = CLEANUP_OF_NODE in sequels or not any(map(is_lasting, report.incident.outages))
-            clears_first = bool(sequels) and is_up  # else the cleanup would move the service
-        elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
-            sequels.append(_choose_start(store, finding, values.get("path", "")))
-    if remedy.about == FENCE_DEVICE and restores and "fence device" in values and not GOAL.search(repair):
-        sequels.append("@goal fencing-retried")
-    if repair and remedy.look and is_being_reset(report, values.get("place")):
-        repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
+    finding = remedy.failure or report.root
+    if remedy.failure and not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
+        return  # the rule's advice says more
+    draft = _Draft(remedy.step, dict(remedy.values), restores=remedy.restores and not is_restored(store, report))
+    if remedy.failure:
+        _adapt_to_failure(store, report, remedy, finding, draft)
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, "\n".join(filter(None, (repair, *sequels))), values, signs):
+    if step := render_step(store, finding, _write_template(report, remedy, draft), draft.values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
-        guards_data = DATA_GUARD in signs and finding.operation == "start"
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
-        origin = *([offer.source] if offer else ()), *remedy.entries
         yield Action(
             protect_database_files(store, step, remedy, finding),
             nodes,
-            restores,
-            guards_data=guards_data,
+            draft.restores,
+            guards_data=DATA_GUARD in signs and finding.operation == "start",
             fault=remedy.failure or remedy.lapse,
-            origin=origin,
+            origin=(*([offer.source] if offer else ()), *remedy.entries),
         )
-    yield from _advise_clearing(store, finding, left, is_first=clears_first) if left else ()
+    if remedy.failure and (left := _find_leftover(store, finding)):
+        yield from _advise_clearing(store, finding, left, is_first=draft.clears_first)
+
+
+def _adapt_to_failure(store: Store, report: IncidentReport, remedy: Remedy, failure: Finding, draft: _Draft) -> None:
+    """Adapt the step for a failure to what has happened since, and add the goal that brings back what failed."""
+    blocked = _list_blocking_failures(report, failure)
+    nodes = dict.fromkeys(one.node for one in (failure, *blocked) if one.node not in (None, NOBODY))
+    draft.values = {"node": listing(nodes), **draft.values}
+    path = draft.values.get("path", "")
+    if RESTORES_PATH in draft.repair and is_supplied(read_effects(store), path, (failure, *blocked)):
+        draft.repair = ""
+    if _was_ended_by_fencing(store, failure):
+        if draft.repair and remedy.restores:
+            draft.repair = continue_sentence(FENCED, draft.repair)
+        draft.restores = False
+        draft.values |= _follow_mount(store, remedy, failure)
+    elif is_operation(failure):
+        if remedy.is_proven and (goals := [*advise_recovery(store, blocked)]):
+            draft.goals, draft.restores = goals, True
+            # If the service is up, the cleanup would move it while the constraint of a move is still there.
+            draft.clears_first = CLEANUP_OF_NODE in goals or not any(map(is_lasting, report.incident.outages))
+    elif failure.node and _needs_start(report, failure) and not _starts_node(draft.repair):
+        draft.goals = [_choose_start(store, failure, path)]
+
+
+def _list_blocking_failures(report: IncidentReport, failure: Finding) -> list[Finding]:
+    """Return the failed starts and promotions of a failure's resource.  One finding may have several resources."""
+    name = failure.resources[0] if is_operation(failure) else None
+    own = (replace(one, resources=failure.resources) for one in report.findings if name in one.resources)
+    return [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
+
+
+def _write_template(report: IncidentReport, remedy: Remedy, draft: _Draft) -> str:
+    """Return a repair with the goals that follow it."""
+    repair, goals = draft.repair, [*draft.goals]
+    if remedy.about == FENCE_DEVICE and draft.restores and "fence device" in draft.values and not GOAL.search(repair):
+        goals.append("@goal fencing-retried")
+    if repair and remedy.look and is_being_reset(report, draft.values.get("place")):
+        repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
+    return "\n".join(filter(None, (repair, *goals)))
 
 
 def _follow_mount(store: Store, remedy: Remedy, failure: Finding) -> dict[str, str]:

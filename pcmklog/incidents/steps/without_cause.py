@@ -60,23 +60,35 @@ def advise_without_cause(
 
     Where the reason `is_told` in the words of what failed, the step is to correct that.
     """
-    answered = [*_list_answered(store, subject)] if subject else []
+    steps = _list_due_steps(store, finding, subject, is_over=is_over)
+    if not steps:
+        return None
+    if is_told and only_runs(steps[0], SYSTEM_LOG):
+        return render_step(store, finding, get_step("correct-reported-error"), {})
+    if subject is None:
+        return steps[0]
+    if entry := _choose_for_daemon(store, subject, steps[0]):
+        more = "" if entry == "check-daemon" else get_step("check-oom-killer")
+        return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
+    return _choose_unanswered(store, subject, steps)
+
+
+def _list_due_steps(store: Store, finding: Finding, subject: Subject | None, *, is_over: bool) -> list[AdviceStep]:
+    """Return the safe steps of a finding that are not done or outdated, or else all of its safe steps."""
     steps = list_safe_steps(finding.steps)
     is_started = any(map(is_plain_start, steps)) and has_pacemaker_started(store, finding.node, finding.at)
     done = [*PRESENT_STATE * is_over, *(_list_pasted(store) if subject else ())]
-    steps = [step for step in steps if not (only_runs(step, done) or (is_started and is_plain_start(step)))] or steps
-    if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
-        return render_step(store, finding, get_step("correct-reported-error"), {})
-    if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):
-        more = "" if entry == "check-daemon" else get_step("check-oom-killer")
-        return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
-    left = (drop_searches(store, finding, step) for step in steps)
-    first = next(left, None) if subject else None
-    is_only_search = first is not None and steps[0].text and not first.text
-    if not subject or not (is_only_search or only_runs(first, answered)):
-        return next(iter(steps), None)
-    if subject.is_operation and any(SIGKILL in line.message for line in read_failed_run(store, subject)):
-        return render_step(store, finding, get_step("collect-kernel-log"), {})
+    return [step for step in steps if not (only_runs(step, done) or (is_started and is_plain_start(step)))] or steps
+
+
+def _choose_unanswered(store: Store, subject: Subject, steps: list[AdviceStep]) -> AdviceStep | None:
+    """Return the first step, or what takes its place if the bundle already has the answer."""
+    answered = [*_list_answered(store, subject)]
+    left = (drop_searches(store, subject.finding, step) for step in steps)
+    first = next(left)
+    is_only_search = steps[0].text and not first.text
+    if not (is_only_search or only_runs(first, answered)):
+        return steps[0]
     if subject.is_operation:
         return _advise_on_operation(store, subject)
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
@@ -99,7 +111,9 @@ def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str
 
 
 def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
-    """Return the request for a service's own log, if the service is known to write one and the bundle lacks it."""
+    """Return the request for the kernel's log after a kill, or else for a service's own log that the bundle lacks."""
+    if any(SIGKILL in line.message for line in read_failed_run(store, subject)):
+        return render_step(store, subject.finding, get_step("collect-kernel-log"), {})
     name = strip_instance(subject.finding.resources[0])  # a finding may have the lines of several
     finding, values = subject.finding, {"resource": name}
     if not subject.software.has_own_log or has_service_log(store, subject):

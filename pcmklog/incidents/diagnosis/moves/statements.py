@@ -116,25 +116,40 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     if is_explained(case, finding):
         return None if subject.is_operation else Link(questions=(WhyFailed(subject, (), is_explained=True),))
     lines = find_lines(case, subject)
+    claims, further = _quote_lines(case, subject, lines), WhyFailed(subject, tuple(lines))
+    if not further.has_cause:
+        return Link(claims, (further,))
+    if finding.operation == "start":
+        claims = (_qualify_start_error(case, subject, claims[0], lines[0].line), *claims[1:])
+    if claims[0].is_unknown:
+        return Link(claims, (further,))
+    is_symptom = lines[0].is_symptom and not names_obstacle(lines[0].line.message)
+    return Link(claims, (further,), _advise_on_error(case, subject, lines, is_symptom=is_symptom))
+
+
+def _quote_lines(case: Case, subject: Subject, lines: Sequence[Telling]) -> tuple[ProgramLogged, ...]:
+    """Return the claims for the lines that stand out near a failure."""
+    finding = subject.finding
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
     is_fenced = not (subject.is_operation or finding.daemon)
-    claims = tuple(_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines)
+    claims = [_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines]
     if subject.is_operation:
         pairs = zip(claims, lines, strict=True)
-        claims = tuple(replace(claim, is_unknown=not _is_known(telling, subject)) for claim, telling in pairs)
-    if not any(one.code.startswith("FEN") for one in case.findings):  # then a fence agent spoke of another incident
-        claims = tuple(one for one in claims if one.role != "worse")
-    further = WhyFailed(subject, tuple(lines))
-    if further.has_cause and finding.operation == "start" and is_fatal(lines[0].line):
-        claims = (replace(claims[0], is_fatal=True), *claims[1:])
-    if further.has_cause and finding.operation == "start" and subject.is_operation:
-        untried = list_untried_values(store, finding.resources[0])
-        if any(is_in_any(value, [claims[0].quote]) for value in untried):  # it never worked, so nothing broke it
-            claims = (replace(claims[0], stands_alone=True, is_unknown=False), *claims[1:])
-    is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
-    has_known_error = further.has_cause and not any(claim.is_unknown for claim in claims[:1])
-    remedies = _advise_on_error(case, subject, lines, is_symptom=is_symptom) if has_known_error else ()
-    return Link(claims, (further,), remedies)
+        claims = [replace(claim, is_unknown=not _is_known(telling, subject)) for claim, telling in pairs]
+    has_fencing = any(
+        one.code.startswith("FEN") for one in case.findings
+    )  # else a fence agent spoke of another incident
+    return tuple(claim for claim in claims if has_fencing or claim.role != "worse")
+
+
+def _qualify_start_error(case: Case, subject: Subject, claim: ProgramLogged, line: LogLine) -> ProgramLogged:
+    """Return the claim for the error of a start, which may be fatal, or be about a value that has never worked."""
+    if is_fatal(line):
+        claim = replace(claim, is_fatal=True)
+    untried = list_untried_values(case.store, subject.finding.resources[0]) if subject.is_operation else ()
+    if any(is_in_any(value, [claim.quote]) for value in untried):  # it never worked, so nothing broke it
+        return replace(claim, stands_alone=True, is_unknown=False)
+    return claim
 
 
 def _is_known(telling: Telling, subject: Subject) -> bool:
