@@ -113,31 +113,43 @@ def _list_chain(case: IncidentContext) -> list[Prose]:
     result = next((one for one in failures if one.failure and _explains(case, main, one.failure)), None)
     course = [sentence for sentence in (*failures, *reaction) if sentence is not result]
 
-    before = [*_date_claims(case, _list_separate_acts(case)), *_list_triggers(case)]
-    faults = []
-    # A constraint or a fail count is the last link before the cluster's reaction.
-    for claim in (main, *sorted(further, key=lambda claim: isinstance(claim, observed.NoPlace))):
-        if isinstance(claim, CHANGES) and (claim.at is not None or claim is main):
-            before += _date_claims(case, [claim])
-        else:
-            faults.append(word_cause(case, claim))
-    if result:  # an earlier failure has only exposed the fault
-        before += (sentence for sentence in course if -inf < sentence.at < result.at - 1)
-        course = [sentence for sentence in course if sentence not in before]
-    elif isinstance(main, (*CHANGES, observed.Found)):  # what came later may not separate a cause from its mechanism
-        course += (sentence for sentence in before if sentence.at > coalesce(main.at, inf))
-        before = [sentence for sentence in before if sentence not in course]
+    changes, faults = _split_causes(main, further)
+    before = [*_date_claims(case, _list_separate_acts(case)), *_list_triggers(case), *_date_claims(case, changes)]
+    before, course = _arrange_around(main, result, before, course)
 
     # An error alone hides that systemd was stopping other units.
     shutdown = _describe_shutdown(case) if isinstance(main, observed.ProgramLogged) else []
     return [
         *_sort(before),
-        *_link_result(case, main, faults, result, follows_change=len(before) == 1),
+        *_link_result(case, main, [word_cause(case, one) for one in faults], result, follows_change=len(before) == 1),
         shutdown,
         [AFTER_FENCING] if follows_fencing(case) else [],
         *_sort([*course, *_quote_error(case, main, result)]),
         [] if reaction else describe_return(case),
     ]
+
+
+def _arrange_around(
+    main: AnyClaim, result: DatedSentence | None, before: list[DatedSentence], course: list[DatedSentence]
+) -> tuple[list[DatedSentence], list[DatedSentence]]:
+    """Return the sentences that precede the fault, and those that follow it."""
+    if result:  # an earlier failure has only exposed the fault
+        before = [*before, *(sentence for sentence in course if -inf < sentence.at < result.at - 1)]
+        course = [sentence for sentence in course if sentence not in before]
+    elif isinstance(main, (*CHANGES, observed.Found)):  # what came later may not separate a cause from its mechanism
+        course = [*course, *(sentence for sentence in before if sentence.at > coalesce(main.at, inf))]
+        before = [sentence for sentence in before if sentence not in course]
+    return before, course
+
+
+def _split_causes(main: AnyClaim, further: Sequence[AnyClaim]) -> tuple[list[AnyClaim], list[AnyClaim]]:
+    """Return the changes, which are placed by their times, and the faults in the order of the chain."""
+    # A constraint or a fail count is the last link before the cluster's reaction.
+    causes = [main, *sorted(further, key=lambda claim: isinstance(claim, observed.NoPlace))]
+    changes: list[AnyClaim] = [
+        one for one in causes if isinstance(one, CHANGES) and (one.at is not None or one is main)
+    ]
+    return changes, [claim for claim in causes if claim not in changes]
 
 
 def _list_separate_causes(case: IncidentContext, causes: Sequence[AnyClaim]) -> list[Prose]:
