@@ -12,8 +12,6 @@ from pcmklog.report.document import review
 from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import make_entry
 from pcmklog.report.narrative.parts import (
     answer,
     background,
@@ -61,7 +59,7 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
     else:
         yield from other_incidents.write_other_incidents(first, [])
     yield from write_excerpt(writer)
-    yield from background.write_limits(writer, [*map(make_entry, list_log_limits(writer.report))])
+    yield from background.write_log_limits(writer)
     if not has_hazard:
         yield from actions
     if not first.is_established:

@@ -17,8 +17,6 @@ from pcmklog.report.document import review
 from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import make_entry
 from pcmklog.report.narrative.parts import (
     answer,
     background,
@@ -45,8 +43,7 @@ MAX_EXPLAINED = 4  # of several incidents; the table and the steps cover all
 def build_full_text(report: Report, *, details: bool = False) -> Document:
     """Return the text report.  `details` is for a reader without the HTML report, who gets the leads separately."""
     writer = Writer(report, "engineer", repeats_date=False)
-    postmortem, accounts = writer.postmortem, list_accounts(writer)
-    tone = TONES.get(postmortem["mood"], "strong")
+    accounts, tone = list_accounts(writer), choose_tone(writer)
     header = short_input.write_header(writer) if excerpt.has_account(writer) else environment.write_header(writer)
     head = [*header, *environment.write_warnings(writer)]
     if not accounts:
@@ -80,6 +77,11 @@ def build_full_text(report: Report, *, details: bool = False) -> Document:
     return Document(
         title, [*excerpt.state_unexplained_failure(writer), *head, *body, *closing, *_close(writer, result)], tone
     )
+
+
+def choose_tone(writer: Writer) -> Tone:
+    """Return the tone of the title."""
+    return TONES.get(writer.postmortem["mood"], "strong")
 
 
 def _close(writer: Writer, result: Text) -> list[Block]:
@@ -200,13 +202,14 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     is_needed = details or lacks.lacks_logs(report) or has_open_cause
     if is_needed and not excerpt.ends_with_requests(writer):
         yield from background.write_needed(writer)
-    gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
-    notes = [note for note in postmortem["notes"] if details or note["severity"] != "info" or note["finding"] in gaps]
+    notes = postmortem["notes"] if details else background.select_warnings(writer, postmortem["notes"])
     yield from background.write_notes(writer, headings.ALSO_NOTED, notes)
-    limits = postmortem["not_covered"] if details else [*map(make_entry, list_log_limits(report))]
-    yield from background.write_limits(writer, limits)
-    yield from nodes.write_node_remarks(writer) if details else ()
-    yield from background.mention_risks(writer) if details else ()
+    if details:
+        yield from background.write_limits(writer, postmortem["not_covered"])
+        yield from nodes.write_node_remarks(writer)
+        yield from background.mention_risks(writer)
+    else:
+        yield from background.write_log_limits(writer)
     if not excerpt.has_account(writer):
         yield from make_paragraphs(answer.explain_ranges(accounts), tone="quiet")
     yield from _write_time_remarks(writer)

@@ -21,8 +21,7 @@ from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_evidence
-from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import Note, make_entry
+from pcmklog.report.narrative.keys.types import Note
 from pcmklog.report.narrative.parts import (
     answer,
     background,
@@ -59,7 +58,7 @@ def build_summary(report: Report) -> Document:
         *_write_limits(writer, accounts),
         *guidance.refer_to_commands(writer, accounts),
     ]
-    return Document(_choose_title(writer, accounts), blocks, full_text.TONES.get(writer.postmortem["mood"], "strong"))
+    return Document(_choose_title(writer, accounts), blocks, full_text.choose_tone(writer))
 
 
 def _choose_title(writer: Writer, accounts: Sequence[Account]) -> Text:
@@ -149,14 +148,8 @@ def _write_without_incident(writer: Writer) -> Iterator[Block]:
 def _select_notes(writer: Writer, notes: Sequence[Note]) -> list[Note]:
     """Return the warnings and the gaps in the logs, apart from the findings that have a part of their own."""
     custom_codes = custom_rules.group_custom_findings(writer).keys()
-    selected = []
-    for note in notes:
-        finding = writer.findings.get(note["finding"])
-        if finding and finding["code"] in custom_codes:
-            continue
-        if note["severity"] != "info" or (finding and facts.is_log_gap(finding)):
-            selected.append(note)
-    return selected
+    custom = {key for key, finding in writer.findings.items() if finding["code"] in custom_codes}
+    return [note for note in background.select_warnings(writer, notes) if note["finding"] not in custom]
 
 
 def _write_limits(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
@@ -165,7 +158,7 @@ def _write_limits(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block
     if has_open_cause or lacks.lacks_logs(writer.report):
         yield from background.write_needed(writer)
     if accounts:
-        yield from background.write_limits(writer, [*map(make_entry, list_log_limits(writer.report))])
+        yield from background.write_log_limits(writer)
     else:
         yield from background.write_limits(writer, background.select_unusual_limits(writer))
     yield from environment.write_time_remarks(writer, has_zones=True)

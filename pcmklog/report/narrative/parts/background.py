@@ -17,7 +17,7 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.scope import list_usual_limits
+from pcmklog.report.narrative.keys.scope import list_log_limits, list_usual_limits
 from pcmklog.report.narrative.keys.types import (
     LINES_HEADING,
     Entry,
@@ -25,6 +25,7 @@ from pcmklog.report.narrative.keys.types import (
     Note,
     WorkEntry,
     list_stop_sections,
+    make_entry,
 )
 from pcmklog.report.notes.withdrawal import omit_restatements
 from pcmklog.report.quotations import describe_command_zone
@@ -87,6 +88,12 @@ def write_notes(writer: Writer, heading: str, notes: Sequence[Note]) -> list[Blo
         for note in notes
     )
     return make_section(heading, list_texts(texts))
+
+
+def select_warnings(writer: Writer, notes: Sequence[Note]) -> list[Note]:
+    """Return the notes that are more than information, and those on gaps in the logs."""
+    gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
+    return [note for note in notes if note["severity"] != "info" or note["finding"] in gaps]
 
 
 def write_line_meanings(writer: Writer) -> list[Block]:
@@ -154,6 +161,11 @@ def write_limits(writer: Writer, entries: Sequence[Entry]) -> list[Block]:
         lines = list_texts(writer.cite([writer.quote_line(line)], [line]) for line in entry["lines"])
         items.append([*make_paragraphs(writer.mark(entry["text"])), *lines])
     return make_section(headings.NOT_COVERED, make_list(items))
+
+
+def write_log_limits(writer: Writer) -> list[Block]:
+    """Return only what the logs do not cover."""
+    return write_limits(writer, [*map(make_entry, list_log_limits(writer.report))])
 
 
 def select_changes(work: Sequence[WorkEntry]) -> list[WorkEntry]:
