@@ -205,7 +205,7 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
     """
     from pcmklog import pipeline
     from pcmklog.query.evidence.select import choose_subject, write_evidence
-    from pcmklog.report.text.summary import render
+    from pcmklog.report.text.full_text import render
     from pcmklog.words import shown_in
 
     with shown_in(done.store.zone):

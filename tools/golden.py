@@ -34,7 +34,7 @@ def drop_rule_set(text: str, suffix: str) -> str:
 def render_screen(report: Report) -> str:
     """Return the summary as a terminal of 80 columns shows it."""
     with use_report_zone(report):
-        return summary.render_short(report, width=80)
+        return summary.render_summary(report, width=80)
 
 
 def list_changed(folder: Path) -> list[Path]:

@@ -15,7 +15,7 @@ from pcmklog.query.notes.draft import write_prompt
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from pcmklog.timeline import Wanted
 from pcmklog.words import shown_in
 

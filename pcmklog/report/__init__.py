@@ -20,7 +20,7 @@ RENDERERS: dict[str, str] = {
     "html": "pcmklog.report.html.page",
     "md": "pcmklog.report.markdown.ticket",
     "postmortem": "pcmklog.report.markdown.postmortem",
-    "text": "pcmklog.report.text.summary",
+    "text": "pcmklog.report.text.full_text",
     "json": "pcmklog.report.json_view",
     "svg": "pcmklog.report.picture.svg",
     "customer": "pcmklog.report.html.customer",

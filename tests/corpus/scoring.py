@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.analyze import build_report, examine
 from pcmklog.cli.fleet.rows import Tables, extract_rows
-from pcmklog.report.text import summary as text
+from pcmklog.report.text import full_text as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions
 from tests.support.down_invariants import list_untold_true_outages

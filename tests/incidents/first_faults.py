@@ -1,6 +1,6 @@
 """The lines of the shop and the pastes from which the tests of the first fault are made, and their readers."""
 
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from tests.support.documents import fold
 from tests.support.shop import CIB, FAILED, controller, result, stop
 

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.data.result import FAILURES, TOO_FEW_LINES
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
 from tests.support.catalog import CATALOG
@@ -33,7 +33,7 @@ def test_an_error_that_no_rule_knows_is_told_instead_of_no_faults(report):
         "Nov 22 07:00:06 node1 corosync[40]:   [VOTEQ ] error: the frobnicator is out of sorts (18)",
     )
     assert [(row["daemon"], row["count"], row["nodes"]) for row in found["open_lines"]] == [("corosync", 2, ["node1"])]
-    said = fold(summary.render(found))
+    said = fold(full_text.render(found))
     assert TOO_FEW_LINES not in said
     assert FAILURES["error"] in said
     assert "the frobnicator is out of sorts" in said
@@ -50,7 +50,7 @@ def test_what_could_not_be_done_is_an_error_of_corosync_behind_its_name_only(sai
 def test_a_log_without_errors_has_no_faults(report):
     found = report()
     assert found["open_lines"] == []
-    assert TOO_FEW_LINES in summary.render(found)
+    assert TOO_FEW_LINES in full_text.render(found)
 
 
 def test_a_transition_whose_actions_could_not_all_be_run_is_told(report):
@@ -63,7 +63,7 @@ def test_a_transition_whose_actions_could_not_all_be_run_is_told(report):
         f"Nov 22 07:00:09 node1 crmd[50]:   notice: Transition 4 {ended}: Stopped",
     )
     assert [row["text"].rpartition(" ")[2] for row in found["open_lines"]] == ["Terminated", "terminated"]
-    assert TOO_FEW_LINES not in summary.render(found)
+    assert TOO_FEW_LINES not in full_text.render(found)
 
 
 def test_a_finding_explains_all_equal_errors_of_its_node(report):

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.resources.tables import list_outages
 from tests.support.cluster_logs import CONF, PRIMARY, daemon, files, healthy, ring, started
@@ -70,4 +70,4 @@ def test_a_node_that_corosync_still_lists_is_not_separated(tmp_path, is_split):
 
 def test_the_title_counts_all_daemons_that_were_killed():
     report = sample_report(ROOT / "sample_logs/bundles/plugin-v0-child-killed.tar.bz2")
-    assert summary.render(report).startswith("6 cluster daemons were killed on `node2`.")
+    assert full_text.render(report).startswith("6 cluster daemons were killed on `node2`.")

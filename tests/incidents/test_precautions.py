@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from tests.properties.variations import read_files, write_files
 from tests.support.documents import cut_section, fold
 from tests.support.paths import SAMPLES, corpus_folder

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from tests.support.documents import fold
 from tests.support.replicas import (
     CRASH,

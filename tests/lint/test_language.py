@@ -22,7 +22,7 @@ from pcmklog.bundle import open_bundle
 from pcmklog.cli import app, commands
 from pcmklog.report.html import page as html
 from pcmklog.report.markdown import ticket
-from pcmklog.report.text import summary as text
+from pcmklog.report.text import full_text as text
 from pcmklog.rule import rules
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report

@@ -19,7 +19,7 @@ from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import TimedSequence
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.state.host.commands.logged import Command
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.timeline import Wanted
@@ -134,7 +134,7 @@ def test_all_views_agree(done):
 
 
 def test_a_healthy_summary_says_what_went_well():
-    screen = summary.render(sample_report(SAMPLES / "bundles" / "corosync3-healthy.tar.gz"))
+    screen = full_text.render(sample_report(SAMPLES / "bundles" / "corosync3-healthy.tar.gz"))
     assert re.search(r"3 startups \(.*?\) and 3 shutdowns \(.*?\) that completed normally", fold(screen))
 
 

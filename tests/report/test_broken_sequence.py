@@ -10,7 +10,7 @@ from pcmklog.incidents.sequences.faults import map_faults
 from pcmklog.model import Finding
 from pcmklog.report.data.sequences import build_fault_row
 from pcmklog.report.sequences.comparison import compare_with_good
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.state.sequences.record import SequenceRecord, Step
 from tests.support.reports import sample_report
 
@@ -20,7 +20,7 @@ BEGAN = datetime.fromisoformat(AT.format(0)).timestamp()
 
 
 def read_table(name, width=80):
-    screen = summary.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
+    screen = full_text.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
     found = re.search(r"(?m)^ *(Startup|Shutdown) of \S+(\n  +\S.*)+", screen)
     return [re.split(r"  +", line.strip()) for line in found[0].splitlines()] if found else []
 

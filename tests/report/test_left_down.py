@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.documents import fold
 from tests.support.down_invariants import list_untold_outages, list_untold_true_outages
 from tests.support.reconfiguring import calculate, delete, shutdown, start, update
@@ -26,7 +26,7 @@ def list_codes(report):
 def test_another_incident_does_not_hide_it(tmp_path):
     noise = [(430 + n / 100, "n1", "CRON[9]: (root) CMD (true)") for n in range(600)]
     report = analyze([write_shop(tmp_path, *FAILED, *CACHE, *noise)])
-    for text in (summary.render(report), render(report, "md"), render(report, "postmortem")):
+    for text in (full_text.render(report), render(report, "md"), render(report, "postmortem")):
         assert "cache has been stopped cleanly" in fold(text)[:700].partition("State at the end of the logs")[2]
         assert "cache went down at 10:05:01, and the logs do not show a later start." in fold(text)
     notice = render(report, "html").partition('<div class="row of-state">')[2].partition("</p>")[0]
@@ -56,7 +56,7 @@ def test_a_start_of_the_cluster_without_it_is_an_incident(tmp_path, lines, is_fo
 def test_a_replacement_needs_no_logged_command(tmp_path, operation, is_found):
     report = analyze_shop(tmp_path, *update(100, 2, delete("vip"), operation=operation), *stop(100.5, "n1", "vip"))
     assert ("CFG716" in list_codes(report)) == is_found
-    assert "removed from the configuration" in " ".join(summary.render(report).split())
+    assert "removed from the configuration" in " ".join(full_text.render(report).split())
 
 
 def test_a_rule_on_dates_is_judged_at_the_last_run_on_an_unchanged_input(tmp_path):

@@ -16,7 +16,7 @@ from pcmklog.report.html.environment import make_anchor
 from pcmklog.report.html.prose import format_prose
 from pcmklog.report.markdown import ticket
 from pcmklog.report.output.writer import OutputWriter
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, Report, at, drawn, evil, finding, healthy, minimal, rich
 
@@ -178,7 +178,7 @@ def test_tells_each_finding_once_even_in_circles() -> None:
         assert sorted(told) == sorted(row["id"] for row in circle + chain)
 
 
-@pytest.mark.parametrize("view", [html.render, ticket.render, summary.render])
+@pytest.mark.parametrize("view", [html.render, ticket.render, full_text.render])
 def test_healthy_bundle_says_so_and_what_was_checked(view: Callable[[Report], str]) -> None:
     said = view(healthy())
     assert "The cluster recorded no failure" in said
@@ -188,7 +188,7 @@ def test_healthy_bundle_says_so_and_what_was_checked(view: Callable[[Report], st
     assert "Faults found" not in said
 
 
-@pytest.mark.parametrize("view", [html.render, ticket.render, summary.render])
+@pytest.mark.parametrize("view", [html.render, ticket.render, full_text.render])
 def test_control_characters_are_written_out(view: Callable[[Report], str]) -> None:
     said = view(evil())
     assert not set(said) & set("\x1b\x07\x00\u202e")
@@ -271,7 +271,7 @@ def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
 
 
 def test_terminal_needs_neither_jinja2_nor_a_painter() -> None:
-    views = "pcmklog.report.text.summary, pcmklog.report.json_view"
+    views = "pcmklog.report.text.full_text, pcmklog.report.json_view"
     code = f"import sys, {views}; print({{'PIL', 'jinja2'}} & set(sys.modules))"
     assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stdout == "set()\n"
 

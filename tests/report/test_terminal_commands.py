@@ -5,7 +5,7 @@ import shlex
 import pytest
 
 from pcmklog.report.text.commands import wrap_shell_command
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 

@@ -8,7 +8,7 @@ from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
 from pcmklog.report.facts import format_cluster_stack
 from pcmklog.report.narrative.parts.environment import describe_software
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.documents import fold
 from tests.support.reports import analyze_briefly
@@ -44,7 +44,7 @@ def report_on(tmp_path):
 
 def render(report):
     with use_report_zone(report):
-        return " ".join(summary.render(report).split())
+        return " ".join(full_text.render(report).split())
 
 
 FAULTY = {

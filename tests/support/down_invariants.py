@@ -3,7 +3,7 @@
 import re
 
 from pcmklog.report import use_report_zone
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 
 ALL_CLEAR = re.compile(r"The cluster recorded no failure(?!, but)|No \w+ fault found|Th[\w ]+ shows? no known fault")
 SAYS_DOWN = re.compile(
@@ -47,7 +47,7 @@ def _list_breaches(report, down, *, is_asked):
     if not down:
         return found
     with use_report_zone(report):
-        sentences = SENTENCE_END.split(" ".join(summary.render(report).split()))
+        sentences = SENTENCE_END.split(" ".join(full_text.render(report).split()))
     said = " ".join(filter(SAYS_DOWN.search, sentences))
     if any(COUNTED.search(entry["text"]) for entry in report["postmortem"]["summary"]):  # too many to name
         return found

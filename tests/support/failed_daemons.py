@@ -4,7 +4,7 @@ import re
 
 from pcmklog.analyze import analyze
 from pcmklog.report import use_report_zone
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.documents import fold
 
 COROSYNC = """
@@ -54,4 +54,4 @@ def read_screen(folder, lines, *, is_whole=False):
 def summarise(path):
     report = analyze([path], jobs=1, page=False, stories=False)
     with use_report_zone(report):
-        return fold(summary.render(report))
+        return fold(full_text.render(report))

@@ -16,7 +16,7 @@ from pcmklog.pipeline import examine
 from pcmklog.query.cache.folder import list_entries, open_folder
 from pcmklog.query.cache.session import CacheSession
 from pcmklog.report import SUFFIXES, use_report_zone
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
@@ -87,7 +87,7 @@ def analyze_briefly(paths, **options):
 def render_details(report, **options):
     """Return the longer summary of `evidence` and `serve`."""
     with use_report_zone(report):
-        return summary.render(report, details=True, **options)
+        return full_text.render(report, details=True, **options)
 
 
 def write_views(run, bundle, folder, formats):

@@ -92,7 +92,7 @@ def run_for_timeline(bundles: Sequence[Path], run: Run | None = None) -> list[Js
 def render_output(report: Report) -> Output:
     """Return the same as `run_for_output`, for a report that was made in this process."""
     with use_report_zone(report):
-        screen = summary.render_short(report, SCREEN_COLUMNS)
+        screen = summary.render_summary(report, SCREEN_COLUMNS)
     return Output(report, screen, render(report, "postmortem"))
 
 

@@ -287,9 +287,9 @@ def _describe_page(report: Report, reading: ReadOptions) -> str:
 def render_summary(report: Report, color: ColourMode, *, is_complete: bool = False) -> str:
     """Return the summary or the complete text, as wide as the terminal, or 80 cells wide if there is no terminal."""
     from pcmklog.report import use_report_zone
-    from pcmklog.report.text import summary
+    from pcmklog.report.text import full_text, summary
 
-    render = summary.render if is_complete else summary.render_short
+    render = full_text.render if is_complete else summary.render_summary
     with use_report_zone(report):
         told = render(report, colour=should_use_colour(color), width=get_terminal_width(summary.WIDTH))
     if number := len(report["accepted"]):

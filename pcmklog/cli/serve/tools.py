@@ -36,7 +36,7 @@ class Tools:
 
     def summary(self) -> Iterable[str]:
         """Say what failed, and why.  Start here."""
-        from pcmklog.report.text.summary import render
+        from pcmklog.report.text.full_text import render
 
         yield render(self._report, width=WIDTH, details=True)
 

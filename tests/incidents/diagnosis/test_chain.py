@@ -8,7 +8,7 @@ from pcmklog.analyze import why
 from pcmklog.incidents.diagnosis import chain
 from pcmklog.incidents.diagnosis.moves.fencing.waits import measure_wait
 from pcmklog.incidents.diagnosis.questions import WhyFenced
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.state.fencing.requests import FencingRow
 from tests.support.diagnosis import BOUND, line, report_of, said, start
 from tests.support.documents import cut_section, read_narrative
@@ -85,7 +85,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
     for number in range(8):
         failed = start(300 + 300 * number, "error", BOUND.replace("8443", f"84{number}0"))
         lines += (one.replace("shop", f"shop{number}") for one in (*failed, *start(320 + 300 * number, "ok")))
-    screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
+    screen = full_text.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
     rows = re.findall(r"i\d \S+ (shop\d) .*? already in use", cut_section(screen, "All incidents"))
     assert rows == [f"shop{number}" for number in range(8)]
     ports = re.findall(r"sport = :(\d+)", cut_section(screen, "What to do"))

@@ -7,7 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report.html import page
 from pcmklog.report.markdown import ticket
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly
@@ -98,7 +98,7 @@ def test_every_view_names_the_clusters(tmp_path):
     report = analyze([bundle(tmp_path / "b", two_clusters())])
     assert 'id="clusters"' in page.render(report)
     assert "| wood | ash, beech |" in ticket.render(report)
-    assert "Clusters `iron` and `wood`" in summary.render(report)
+    assert "Clusters `iron` and `wood`" in full_text.render(report)
 
 
 def test_one_cluster_is_not_split(tmp_path):

@@ -15,7 +15,7 @@ from pcmklog.report.markdown import document as markdown
 from pcmklog.report.narrative.parts.environment import describe_corrections
 from pcmklog.report.narrative.prose import compose, quote, say
 from pcmklog.report.text import document as terminal
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.words import COMMAND
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -169,7 +169,7 @@ def test_the_summary_omits_no_step(bundle):
 def test_the_first_screen_has_the_short_answers_and_the_last_repeats_the_title(bundle):
     report = sample_report(bundle)
     with use_report_zone(report):
-        lines = summary.render(report, width=120).splitlines()
+        lines = full_text.render(report, width=120).splitlines()
     labels = [re.split(r":| \(", line)[0] for line in lines[3:20] if line[:1].strip()]
     assert labels[: len(SHORT_ANSWERS[bundle])] == SHORT_ANSWERS[bundle]
     assert lines[-1] == f"Result: {lines[0]}"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from pcmklog.report.wording import format_log_line
 from tests.support.documents import cut_section, fold
 from tests.support.shop import FAILED, analyze_shop

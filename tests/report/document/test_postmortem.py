@@ -15,7 +15,7 @@ from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts
 from pcmklog.report.data.result import decide_result
-from pcmklog.report.text import summary as text
+from pcmklog.report.text import full_text as text
 from pcmklog.state.placement.reasons import Reason
 from tests.support.documents import fold, read_narrative
 from tests.support.paths import ROOT

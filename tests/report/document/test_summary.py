@@ -18,7 +18,7 @@ TRIO = SAMPLES / "trials/trio/trio-logs.tar.xz"
 
 def summarize(report, width=100):
     with use_report_zone(report):
-        return summary.render_short(report, width)
+        return summary.render_summary(report, width)
 
 
 def fold(text):

@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.report.markdown import ticket
 from pcmklog.report.markdown.markup import escape_markdown
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from tests.support.documents import fold
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
@@ -26,22 +26,22 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 @every_report
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
 def test_terminal_view_fits_the_width(make: Callable[[], Report], width: int) -> None:
-    lines = summary.render(make(), width=width).splitlines()
+    lines = full_text.render(make(), width=width).splitlines()
     assert max(len(line) for line in lines) <= width
-    coloured = COLOURS.sub("", summary.render(make(), colour=True, width=width))
+    coloured = COLOURS.sub("", full_text.render(make(), colour=True, width=width))
     assert max(map(len, coloured.splitlines())) <= width
 
 
 def test_terminal_view_counts_wide_characters_twice() -> None:
     report = rich() | {"verdict": {"summary": "", "root_causes": ["f4"]}}
     report["findings"][3]["title"] = "停" * 200
-    cut = [line for line in summary.render(finish(report), width=80).splitlines() if "停" in line]
+    cut = [line for line in full_text.render(finish(report), width=80).splitlines() if "停" in line]
     assert cut
     assert all(sum(1 + (char == "停") for char in line) <= 80 for line in cut)
 
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
-    said = fold(summary.render(rich()))
+    said = fold(full_text.render(rich()))
     assert re.search("What happened: pcmk-2 was fenced .* Corosync was stopped while .* Impact:", said)
     assert "Incident i1: pcmk-2 was fenced" in said
     assert "Incident i2: fork failed three times on pcmk-3 at 06:40:20" in said
@@ -51,29 +51,29 @@ def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
 @pytest.mark.slow
 def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
     assert re.search(
-        r"- Critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(summary.render(vast()).split())
+        r"- Critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(full_text.render(vast()).split())
     )
 
 
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Mend it."
-    assert "1. Mend it." in map(str.strip, summary.render(finish(report)).splitlines())
+    assert "1. Mend it." in map(str.strip, full_text.render(finish(report)).splitlines())
 
 
 def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
-    assert "`pcmk-2`: last shutdown killed; clock +0.4 s" in summary.render(rich(), details=True)
+    assert "`pcmk-2`: last shutdown killed; clock +0.4 s" in full_text.render(rich(), details=True)
     report = rich()
     report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
-    assert "`pcmk-1`: Corosync 1.4.6, Pacemaker 1.1.12.\n" in summary.render(report, details=True)
+    assert "`pcmk-1`: Corosync 1.4.6, Pacemaker 1.1.12.\n" in full_text.render(report, details=True)
 
 
 def test_colour_is_all_that_colour_adds() -> None:
-    coloured = summary.render(rich(), colour=True)
+    coloured = full_text.render(rich(), colour=True)
     assert "\x1b[1;31m" in coloured
-    uncoloured = COLOURS.sub("", summary.render(rich(), colour=True, width=400))
-    assert fold(uncoloured) == fold(summary.render(rich(), width=400))  # colours take the place of backticks
-    assert "\x1b" not in summary.render(rich())
+    uncoloured = COLOURS.sub("", full_text.render(rich(), colour=True, width=400))
+    assert fold(uncoloured) == fold(full_text.render(rich(), width=400))  # colours take the place of backticks
+    assert "\x1b" not in full_text.render(rich())
 
 
 def test_fences_are_longer_than_the_backticks_inside() -> None:

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.render import print_steps, render_for_finding
 from tests.support.paths import ROOT

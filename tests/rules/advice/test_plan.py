@@ -9,7 +9,7 @@ import pytest
 
 from pcmklog.model import Goal
 from pcmklog.report.narrative.keys.incident import write_plan
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.hazard_steps import load_words, write_warning

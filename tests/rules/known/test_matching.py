@@ -8,7 +8,7 @@ import pytest
 from pcmklog.analyze import analyze, check
 from pcmklog.model import PcmklogError
 from pcmklog.report.data.result import HARMLESS
-from pcmklog.report.text.summary import render
+from pcmklog.report.text.full_text import render
 from pcmklog.rules.known.table import Releases
 from pcmklog.rules.known.wording import search_wording
 from tests.support.documents import fold

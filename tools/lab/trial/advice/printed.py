@@ -49,7 +49,7 @@ def list_printed_steps(bundle: Path, since: float) -> list[PrintedStep]:
     postmortem = report["postmortem"]
     parts = [*postmortem["incidents"], *postmortem["planned_work"], postmortem]
     steps = []
-    for text in select_printed({text for part in parts for text in part["actions"]}, summary.render_short(report)):
+    for text in select_printed({text for part in parts for text in part["actions"]}, summary.render_summary(report)):
         if action := actions.get(text):
             changes = [command for command, _, _ in action.step.changes]
             commands = [command for command in changes if command]
