@@ -12,6 +12,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.spans import merge_spans
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row, sort_rows
 from pcmklog.model import Event, Line
@@ -31,7 +32,6 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.units import name_service
-from pcmklog.state.spans import merge_spans
 from pcmklog.store import Store, once
 
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none

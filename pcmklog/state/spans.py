@@ -1,12 +1,10 @@
-"""Time ranges, such as that of an operation of a resource or a systemd unit."""
+"""An operation of a resource or a systemd unit, with its start and end."""
 
-from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 
-Span = tuple[float, float]
 Outcome = Literal["ok", "failed", "cancelled"]
 
 
@@ -36,14 +34,3 @@ class OperationSpan(NamedTuple):
     def seconds(self) -> float:
         """The duration, which is 0 unless both ends are logged."""
         return self.last - self.first
-
-
-def merge_spans(spans: Iterable[Span]) -> list[Span]:
-    """Return the time ranges in order, those that overlap as one."""
-    merged: list[Span] = []
-    for since, until in sorted(spans):
-        if merged and since <= merged[-1][1]:
-            merged[-1] = merged[-1][0], max(until, merged[-1][1])
-        else:
-            merged.append((since, until))
-    return merged

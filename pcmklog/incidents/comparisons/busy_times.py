@@ -4,8 +4,8 @@ from bisect import bisect_right
 from math import inf
 from typing import Literal
 
+from pcmklog.common.spans import Span, merge_spans
 from pcmklog.incidents.failures.subjects import load_results
-from pcmklog.state.spans import Span, merge_spans
 from pcmklog.store import Store, once
 
 Occasion = Literal["operation", "shutdown", "first startup", "later startup"]

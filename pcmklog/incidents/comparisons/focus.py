@@ -7,6 +7,7 @@ from functools import cached_property
 from math import inf, log2
 from typing import NamedTuple
 
+from pcmklog.common.spans import Span, merge_spans
 from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
@@ -16,7 +17,6 @@ from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside
 from pcmklog.state.nodes.absences import Absence
-from pcmklog.state.spans import Span, merge_spans
 from pcmklog.store import Row, Store
 
 MAX_FINDINGS, MAX_OUTAGES, MAX_LASTING = 8, 4, 2  # whose times are moments

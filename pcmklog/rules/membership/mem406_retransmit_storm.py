@@ -23,9 +23,9 @@ cluster.
 from collections.abc import Iterator
 
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Finding
+from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import count_repeats
+from pcmklog.state.episodes import count_repeats, group_episodes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
@@ -44,38 +44,27 @@ CHOSEN = 3600.0  # seconds between lines that somebody chose because they come a
 )
 def retransmit_storm(store: Store) -> Iterator[Finding]:
     """Report each node's bursts of Corosync retransmissions."""
-    groups: dict[str, list[list[Event]]] = {}
     gap = CHOSEN if is_excerpt(store) else WITHIN / MANY
-    for event in store.events("totem.retransmit", "totem.failed_to_receive"):
-        if event.node is None or event.ts is None or event.level in ("debug", "trace"):
+    events = store.events("totem.retransmit", "totem.failed_to_receive")
+    for node, group in group_episodes((event for event in events if event.level not in ("debug", "trace")), gap):
+        deaf = any(event.kind == "totem.failed_to_receive" for event in group)
+        said = sum(count_repeats(event) for event in group)
+        if said < MANY and not deaf:
             continue
-        mine = groups.setdefault(event.node, [])
-        if mine and event.ts - (mine[-1][-1].ts or 0.0) <= gap:
-            mine[-1].append(event)
-        else:
-            mine.append([event])
-    for node, episodes in groups.items():
-        for group in episodes:
-            deaf = any(event.kind == "totem.failed_to_receive" for event in group)
-            said = sum(count_repeats(event) for event in group)
-            if said < MANY and not deaf:
-                continue
-            first, last = group[0].ts or 0.0, group[-1].ts or 0.0
-            within = f" within {duration(last - first)}" if last - first >= 1 else ""
-            yield Finding(
-                node,
-                f"{node} no longer received messages from the other members at {clock(last)} (FAILED TO RECEIVE)."
-                if deaf
-                else f"Corosync messages were lost or delayed, and were requested again {times(said)}{within}, "
-                f"according to {node} at {clock(first)}.",
-                at=first,
-                until=last,
-                names_end=bool(deaf),
-                evidence=tuple(
-                    event.id for event in sorted(group, key=lambda e: e.kind != "totem.failed_to_receive")[:20]
-                ),
-                severity="error" if deaf else "info" if _is_in_join(store, first, last) else None,
-            )
+        first, last = group[0].ts or 0.0, group[-1].ts or 0.0
+        within = f" within {duration(last - first)}" if last - first >= 1 else ""
+        yield Finding(
+            node,
+            f"{node} no longer received messages from the other members at {clock(last)} (FAILED TO RECEIVE)."
+            if deaf
+            else f"Corosync messages were lost or delayed, and were requested again {times(said)}{within}, "
+            f"according to {node} at {clock(first)}.",
+            at=first,
+            until=last,
+            names_end=bool(deaf),
+            evidence=tuple(event.id for event in sorted(group, key=lambda e: e.kind != "totem.failed_to_receive")[:20]),
+            severity="error" if deaf else "info" if _is_in_join(store, first, last) else None,
+        )
 
 
 def _is_in_join(store: Store, first: float, last: float) -> bool:

@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.spans import merge_spans
 from pcmklog.parsers.secret_names import (
     Rating,
     describes_value,
@@ -174,7 +175,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
     is_command = value.startswith(("/", "-")) and " " in value
     if is_command or (rate_name(name) is Rating.UNKNOWN and not describes_value(name, value)):
         spans += _find_by_appearance(value)
-    return _merge(_drop_key_name(value, span) for span in spans if not NO_SECRET.fullmatch(value, *span))
+    return tuple(merge_spans(_drop_key_name(value, span) for span in spans if not NO_SECRET.fullmatch(value, *span)))
 
 
 def find_variable_secrets(name: str, value: str) -> tuple[Span, ...]:
@@ -423,13 +424,3 @@ def _is_endpoint(word: re.Match[str]) -> bool:
 def _drop_key_name(text: str, span: Span) -> Span:
     key_name = TSIG_KEY_NAME.match(text, *span)
     return (key_name.end(), span[1]) if key_name else span
-
-
-def _merge(spans: Iterator[Span]) -> tuple[Span, ...]:
-    merged: list[Span] = []
-    for begin, end in sorted(spans):
-        if merged and begin <= merged[-1][1]:
-            merged[-1] = merged[-1][0], max(end, merged[-1][1])
-        else:
-            merged.append((begin, end))
-    return tuple(merged)
