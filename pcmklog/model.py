@@ -282,6 +282,7 @@ class AdviceStep(NamedTuple):
     instructions_to_change: int = 0  # how many of them lead up to and include its first change
     retries: bool = False  # it lets the cluster start a failed resource again, so it follows the other repairs
     premises: tuple[Premise, ...] = ()
+    is_inquiry: bool = False  # it begins with the mark `[asks]`
 
 
 KNOWN_LINE = "known-line"

@@ -77,11 +77,14 @@ def test_a_step_for_a_timeout_has_a_command_and_a_value(element, may_add, comman
 @pytest.mark.parametrize(
     ("template", "code", "is_over", "is_dropped"),
     [
-        ("[reads] Find out why <node> stopped responding:\n@list-boots", "ORD109", False, True),
-        ("[reads] Check the unit:\n@show-status", "RSC803", True, True),
-        ("[reads] Check what the controller is waiting for:\n@show-status", "MEM408", False, False),
-        ("[reads] Look in the log:\n@read-log", "ORD109", True, False),
-        ("[reads] Check whether data is missing.", "RSC809", True, False),
+        ("[asks] Find out why <node> stopped responding:\n@list-boots", "ORD109", False, True),
+        ("[asks] Inspect the unit:\n@show-status", "RSC803", True, True),
+        ("[reads] Check the unit:\n@show-status", "RSC803", True, False),
+        ("[reads] Note the time. [asks] Check the unit.", "RSC803", True, False),
+        ("[asks] Check the unit. [changes] Repair it.", "RSC803", True, False),
+        ("[asks] Check what the controller is waiting for:\n@show-status", "MEM408", False, False),
+        ("[asks] Look in the log:\n@read-log", "ORD109", True, False),
+        ("[asks] Check whether data is missing.", "RSC809", True, False),
         ("[reads] Make sure that no resource runs on two nodes.", "FEN604", True, False),
     ],
 )

@@ -29,7 +29,7 @@ def test_each_guide_that_the_package_names_exists():
 def test_a_page_has_commands_and_says_whether_it_was_played(name):
     page = describe_name(name, ())
     assert re.search(r"(?m)^ {16}\S", page)
-    assert not re.search(r"@[a-z]|\[(?:reads|changes|interrupts|loses-data|goal)", page)
+    assert not re.search(r"@[a-z]|\[(?:reads|asks|changes|interrupts|loses-data|goal)", page)
     is_tested = name in load_runbooks() or "tested" in load_guides()[name]
     assert (NOT_PLAYED in read_page(name)) != is_tested
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pcmklog
 
 PACKAGE = Path(pcmklog.__file__).parent
-IS_STEP = re.compile(r"\[(?:reads|changes|interrupts|loses-data|goal)\b|(?<![\w.>)}-])@(?:goal |[a-z]+-[a-z])")
+IS_STEP = re.compile(r"\[(?:reads|asks|changes|interrupts|loses-data|goal)\b|(?<![\w.>)}-])@(?:goal |[a-z]+-[a-z])")
 SOURCES = [
     path
     for folder in ("rules", "incidents", "state", "report/data", "parsers/software")

@@ -27,7 +27,6 @@ BOOTS = ("list-boots",)
 PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-services")
 BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already, or that show what has recovered."""
-INQUIRIES = ("Find out ", "Check ", "Look ")
 FIND_CYCLE = "find-ordering-cycle"
 SIGKILL = "code=killed, status=9/KILL"
 COMMAND_BY_TOOL = {
@@ -50,7 +49,7 @@ def is_inquiry(step: AdviceStep, fault: Finding | None, *, is_over: bool) -> boo
     is_safeguard = code in (*graph.of_copies, *graph.failed_fencings, *graph.lingering)
     collects = not {*SYSTEM_LOG, *KERNEL_LOG, *CLUSTER_LOG}.isdisjoint(step.commands)
     is_safeguard = is_safeguard or FIND_CYCLE in step.commands  # a cycle would break the next boot too
-    return is_past and step.effect == "reads" and step.text.startswith(INQUIRIES) and not (is_safeguard or collects)
+    return is_past and step.effect == "reads" and step.is_inquiry and not (is_safeguard or collects)
 
 
 def advise_without_cause(

@@ -7,10 +7,12 @@ A mark stands before the sentences that it is about, and is not shown:
     [changes: nodelist two-node] Remove <node> from corosync.conf, and set two_node.
     [changes: harmless] Turn on the debug log.
     [reads: service] Read its error log. [reads] Ask who worked there.
+    [asks] Find out why <node> was reset.
     [goal: rebuild-replica] <node> follows the primary again.
 
 A `goal` completes "Make sure that" with a state for which there is no runbook.  It may name a guide.
 If that guide has an `outline`, the outline follows the sentence.
+`asks` has the effect `reads`, and says that the step it begins only investigates, which the comparisons may do instead.
 What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
@@ -36,7 +38,7 @@ Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
 
 LOSES_DATA = EFFECTS[-1]
-MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w -]+))?\]\s+")  # code has no marks
+MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)}|asks)(?:: ([\w -]+))?\]\s+")  # code has no marks
 ANY_DAMAGE, HARMLESS = "any", "harmless"
 CAUTION = "Caution:"
 DATA_GUARD = "error:data guard"
@@ -75,15 +77,22 @@ def list_marks(text: str) -> Iterator[Mark]:
         if found[1] in ("changes", "interrupts") and found[2] and found[2] not in (HARMLESS, *load_damages()):
             yield Mark(found[1], ANY_DAMAGE, found.start(), risks=_read_risks(found[2]))
             continue
-        if found[1] == "reads" and found[2] and found[2] not in load_damages():
+        effect = "reads" if found[1] == "asks" else found[1]
+        if effect == "reads" and found[2] and found[2] not in load_damages():
             if found[2] not in LOGS:
                 raise PcmklogError(f"The advice names the log {found[2]}, which is none of {', '.join(LOGS)}.")
-            yield Mark(found[1], ANY_DAMAGE, found.start(), found[2])
+            yield Mark(effect, ANY_DAMAGE, found.start(), found[2])
             continue
         if found[2] and found[2] not in load_damages() and found.groups() != ("changes", HARMLESS):
             raise PcmklogError(f"The advice names the damage {found[2]}, which is none of {', '.join(load_damages())}.")
-        if found[1]:
-            yield Mark(found[1], found[2] or ANY_DAMAGE, found.start())
+        if effect:
+            yield Mark(effect, found[2] or ANY_DAMAGE, found.start())
+
+
+def begins_inquiry(text: str) -> bool:
+    """Return whether a text begins with the mark `asks`."""
+    found = MARK.match(text.lstrip())
+    return found is not None and found[1] == "asks"
 
 
 def _read_risks(declared: str) -> tuple[str, ...]:
@@ -192,7 +201,7 @@ def _write_check(opening: str, damage: Mapping[str, Any]) -> str:
     if "state" not in damage:
         return ""
     commands = "".join(f"\n   `{command}`" for command in damage.get("check", ()))
-    return f"[reads] {opening} {damage['state']}" + (f":{commands}\n   " if commands else ". ")
+    return f"[asks] {opening} {damage['state']}" + (f":{commands}\n   " if commands else ". ")
 
 
 @cache

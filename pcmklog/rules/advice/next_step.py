@@ -40,7 +40,8 @@ def prefix_step(sentence: str, step: AdviceStep) -> AdviceStep:
     """Return a step with a sentence before it."""
     if step.template:
         step = step._replace(template=f"{sentence} {step.template}")
-    return step._replace(text=f"{sentence} {step.text}".rstrip(), effect=step.effect if step.text else "reads")
+    effect = step.effect if step.text else "reads"
+    return step._replace(text=f"{sentence} {step.text}".rstrip(), effect=effect, is_inquiry=False)
 
 
 def _make_standalone(step: AdviceStep) -> AdviceStep:

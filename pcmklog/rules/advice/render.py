@@ -45,6 +45,7 @@ from pcmklog.rules.advice.guard import (
     PREMISE,
     STATED_GOAL,
     Signs,
+    begins_inquiry,
     continue_sentence,
     guard_step,
     list_marks,
@@ -468,6 +469,7 @@ class _Renderer:
             self._add_literal(step, code, line[: line.index("`")])
         else:
             sentences = self._fill_text(strip_marks(line), self.lookup)
+            step.is_inquiry |= not step.lines and begins_inquiry(line)
             if sentences.strip():
                 step.add_instruction(sentences.strip())
             for mark in list_marks(line):

@@ -29,6 +29,7 @@ class StepDraft:
     is_safe: bool = True
     edits: list[Edit] = field(default_factory=list)
     retries: bool = False
+    is_inquiry: bool = False
     refusal: str = ""  # why the last command is not advised
     harmless: list[bool] = field(default_factory=list)  # of each mark and command that does more than read
 
@@ -44,6 +45,7 @@ class StepDraft:
             is_harmless=bool(self.harmless) and all(self.harmless),
             additions=tuple(line.strip() for line in self.additions),
             retries=self.retries,
+            is_inquiry=self.is_inquiry,
             instructions=tuple(self.instructions),
             instructions_to_change=self.instructions_to_change if self.changes else 0,
         )

@@ -9,7 +9,7 @@ The services are not affected, but timestamps of two nodes cannot be compared; t
 Pacemaker's failure timeouts, date rules and fencing history are wrong too.
 
 ## What to do
-1. [reads] Check time synchronisation on <node>:
+1. [asks] Check time synchronisation on <node>:
    @show-time-sync
 2. If it is off, switch it on:
    @enable-time-sync

@@ -10,7 +10,7 @@ Timestamps before and after the change cannot be compared; this report corrects 
 releases, timeouts may expire at once or far too late.
 
 ## What to do
-1. [reads] Find out what set the clock of <node>: chrony or ntpd long after boot, the hypervisor after a resume or
+1. [asks] Find out what set the clock of <node>: chrony or ntpd long after boot, the hypervisor after a resume or
    migration, or `date -s`:
    @search-log pattern='clock|chrony|ntp|time.*change'
 2. [changes] Set the time before the cluster starts, and only slew it afterwards (`makestep 1.0 3` in chrony.conf).

@@ -8,7 +8,7 @@ The longer the log, the less its timestamps can be compared with those of other 
 correct the clock with a jump.
 
 ## What to do
-1. [reads] Check time synchronisation on <node>:
+1. [asks] Check time synchronisation on <node>:
    @show-time-sync
 2. [changes] On a virtual machine check the clock source, and disable a second time service such as that of the guest
    tools:

@@ -18,7 +18,7 @@ host; with a copied name two nodes share one name and one node id.
 2. [changes] With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host
    separately. In cluster.conf the `name` of the clusternode must be the name of the host.
 3. [changes: nodelist] In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
-4. [reads] Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
+4. [asks] Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
    @resolve-own-name
    @show-addresses
 5. [reads] A node that runs keeps its old name; see `pcmklog explain change-nodelist`.

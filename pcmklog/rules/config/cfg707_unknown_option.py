@@ -10,7 +10,7 @@ The setting has no effect: Corosync ignores unknown options and uses the default
 ## What to do
 1. [changes] Correct the option on all nodes; the title names the likely one. It takes effect when Corosync is next
    started or reloaded, so run `pcmklog check` on the corrected file and the CIB first.
-2. [reads] Check the values in use:
+2. [asks] Check the values in use:
    @show-totem-settings
 """
 

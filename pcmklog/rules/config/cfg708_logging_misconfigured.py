@@ -14,7 +14,7 @@ The next failure may leave no usable log; without timestamps the events of sever
    `to_logfile: yes`
    `logfile: /var/log/cluster/corosync.log`
    `timestamp: hires`
-2. [reads] Check that the directory exists and has free space:
+2. [asks] Check that the directory exists and has free space:
    @show-free-space-of files=/var/log/cluster on=each
 3. @goal corosync-reloaded edits=logging.to_logfile
 """

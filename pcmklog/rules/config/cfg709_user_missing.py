@@ -8,7 +8,7 @@ not be started as its user, and a `uidgid` of Corosync with an unknown name.
 Pacemaker does not start on this node, because most of its daemons run as hacluster.
 
 ## What to do
-1. Check whether the user and the group exist on <node>:
+1. [asks] Check whether the user and the group exist on <node>:
    @show-cluster-user
    If they are missing, create them with the ids that the other nodes use (189 on RHEL):
    @create-cluster-user

@@ -11,7 +11,7 @@ Pacemaker ignores a cib.xml that it cannot trust and continues with a backup or 
 starts first, the whole cluster runs with that: resources stop, constraints and fencing devices are missing.
 
 ## What to do
-1. [reads] Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
+1. [asks] Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
    @list-cib-files
 2. If one does, <node> gets that configuration when it joins. If Pacemaker is down there, move the damaged copy away:
    @set-cib-aside

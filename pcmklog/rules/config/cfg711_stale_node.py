@@ -9,7 +9,7 @@ are compared. An entry that is found by its id is only information while fencing
 Services may start late: Pacemaker treats the old entry as an offline node and may fence it before it starts anything.
 
 ## What to do
-1. [reads] Check that <node> is not one of the nodes that Corosync is configured for:
+1. [asks] Check that <node> is not one of the nodes that Corosync is configured for:
    @show-node-list on=any
 2. Remove its entry:
    @remove-node

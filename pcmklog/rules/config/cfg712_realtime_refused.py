@@ -10,7 +10,7 @@ The node may be dropped from the cluster and fenced under load or while the host
 paused for longer than the token timeout.
 
 ## What to do
-1. [reads] Check the priority and the limits of Corosync on <node>:
+1. [asks] Check the priority and the limits of Corosync on <node>:
    @show-corosync-priority
    @show-realtime-limits
 2. [changes] If its cgroup has no real-time budget, set `system { move_to_root_cgroup: yes }` in corosync.conf (3.0.0

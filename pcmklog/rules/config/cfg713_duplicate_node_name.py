@@ -9,7 +9,7 @@ Pacemaker may fence the wrong machine: it identifies nodes by name and mixes up 
 releases shut down instead.
 
 ## What to do
-1. [reads] Find out which host has the wrong name:
+1. [asks] Find out which host has the wrong name:
    @show-host-name on=each
 2. Only while the cluster does not run on that host (see `pcmklog explain change-nodelist`), give it its own name:
    @set-host-name

@@ -10,7 +10,7 @@ The service worked before the change, so the change is a clue. Nearness in time 
 report of the incident names the setting and its old value where more ties it to the failure.
 
 ## What to do
-1. [reads] Check whether the change that this finding lists can explain the failure of <resource>:
+1. [asks] Check whether the change that this finding lists can explain the failure of <resource>:
    @show-resource
    @goal failure-cleared
 """

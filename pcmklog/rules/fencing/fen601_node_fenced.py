@@ -11,10 +11,10 @@ Everything that ran on the node was down until another node took it over. The fe
 data, and the node's last log lines may be missing.
 
 ## What to do
-1. [reads] Find out why <node> had to be fenced. If the scheduler requested the fencing, it logged the reason:
+1. [asks] Find out why <node> had to be fenced. If the scheduler requested the fencing, it logged the reason:
    @search-detail-log pattern='will be fenced|Scheduling [Nn]ode .* for (STONITH|fencing)' on='the node that was the DC'
-2. [reads] Check the preceding minute for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
-3. [reads] Check that the node has rejoined and is running its resources:
+2. [asks] Check the preceding minute for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
+3. [asks] Check that the node has rejoined and is running its resources:
    @show-status
 """
 

@@ -13,7 +13,7 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
 1. [changes] Fix fencing for <node>. First find out why the fencing operation failed. Correct any login, address, plug
    or permission problem, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before
    Pacemaker 3.0.2).
-2. [reads] Check that the fence device responds, using its configured parameters:
+2. [asks] Check that the fence device responds, using its configured parameters:
    @query-fence-agent on='the node that tried it'
 3. [reads] If no device can fence <node>, see `pcmklog explain confirm-fencing`.
 """

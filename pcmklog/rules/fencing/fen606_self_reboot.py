@@ -10,8 +10,8 @@ The machine went down without stopping its resources, and its log may lack the l
 the cause is on this node.
 
 ## What to do
-1. [reads] Find out which daemon failed on <node> just before (FRK203, FRK204).
-2. [reads] Check whether `PCMK_fail_fast` is set. With working fencing it is not needed; without it Pacemaker restarts
+1. [asks] Find out which daemon failed on <node> just before (FRK203, FRK204).
+2. [asks] Check whether `PCMK_fail_fast` is set. With working fencing it is not needed; without it Pacemaker restarts
    the failed daemon instead:
    @show-fail-fast
 """

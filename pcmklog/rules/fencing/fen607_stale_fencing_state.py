@@ -10,7 +10,7 @@ Resources that run on the node may be started a second time, because marking it 
 result answers a new request, a node keeps running that should be off.
 
 ## What to do
-1. [reads] Check where the resources are really running:
+1. [asks] Check where the resources are really running:
    @show-status
 2. [goal] the status shows each resource where it really runs.
 3. Delete the old record:

@@ -19,7 +19,7 @@ Other output of an agent on stderr is only quoted, unless it says that the agent
 If a node fails while the device cannot be used, it cannot be fenced, and its services stay down.
 
 ## What to do
-1. [reads] Look up the parameters of the device, and use them to run its agent manually:
+1. [asks] Look up the parameters of the device, and use them to run its agent manually:
    @show-fence-devices on=node
    @query-fence-agent
 2. [changes] Correct the error that the agent reports. Common causes are a wrong address, user, password, role or plug,

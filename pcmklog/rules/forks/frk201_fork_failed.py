@@ -18,7 +18,7 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
    @show-cgroup-task-limits
    @show-process-limit
    @show-memory
-2. [reads] Find out which user has the most processes:
+2. [asks] Find out which user has the most processes:
    @count-processes
 3. For Pacemaker before 1.1.18 set `TasksMax=infinity` in a drop-in:
    @edit-unit unit=pacemaker

@@ -12,7 +12,7 @@ If the controller exits, the other nodes recover the resources of this node or f
 start resources that are still running here.
 
 ## What to do
-1. [reads] Find out what happened on <node> just before the exit. Look for an error from the daemon itself, a killed
+1. [asks] Find out what happened on <node> just before the exit. Look for an error from the daemon itself, a killed
    daemon (FRK203), the loss of Corosync (ORD101), a full disk or a SIGTERM from a script:
    @read-cluster-errors
 2. [reads: cluster] If nothing happened before, read the last lines of that daemon's pid.

@@ -18,7 +18,7 @@ Nothing supervises these daemons: they are not restarted if they fail, and not s
    @list-daemons
 3. [reads] After `Blocked by foreign process` find the process that holds the socket, in containers too:
    @list-ipc-sockets
-4. [reads] Find out what killed the parent: see FRK203, FRK201 and ORD109.
+4. [asks] Find out what killed the parent: see FRK203, FRK201 and ORD109.
 """
 
 from collections import defaultdict

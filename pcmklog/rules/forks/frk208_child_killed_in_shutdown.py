@@ -10,11 +10,11 @@ Resources may still be running if the executor was killed, and the last changes 
 was the CIB manager.
 
 ## What to do
-1. [reads] Check that no daemon is left on <node> before the next startup:
+1. [asks] Check that no daemon is left on <node> before the next startup:
    @list-daemons
 2. [reads: cluster] Read the last lines of the daemon: usually it waited for a disk or NFS below /var, or for another
    node, or it was itself stopped (state T).
-3. [reads] Look for its core dump:
+3. [asks] Look for its core dump:
    @list-core-dumps
 4. [reads] If somebody else killed it, wait next time: pacemakerd kills its daemons itself after three minutes each, but
    never the controller, which first has to stop the resources.

@@ -13,7 +13,7 @@ it after the fifth try, and the daemons that depend on it exit too.
 1. [changes] [premise: daemons-remain] Check the state of the daemons on <node>
    (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
    @list-daemons
-2. [reads] Look for a hanging disk (SYS954) or high load (SYS956):
+2. [asks] Look for a hanging disk (SYS954) or high load (SYS956):
    @read-kernel-log
    @show-load
 3. [reads] If the controller hangs at startup, check the quorum provider (QRM505) and the executor (FRK205).

@@ -15,7 +15,7 @@ Events of that time may be missing in the log, so the absence of a line proves n
 
 ## What to do
 1. [reads: other] Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog.
-   [reads] Check which logs exist:
+   [asks] Check which logs exist:
    @list-logs
 2. [changes] If lines were dropped, find out which program logs so much, and raise the limit: `RateLimitBurst=` in
    journald.conf, `SysSock.RateLimit.Burst` for rsyslog's imuxsock.

@@ -9,9 +9,9 @@ Everything after that point is missing: the log seems to end there, although the
 ## What to do
 1. [reads] Copy the bundle again, and compare its size and checksum with the original:
    @hash-files on='both machines'
-2. [reads] Check the original itself; with xz use `xz -t`, for an archive `tar -tf`:
+2. [asks] Check the original itself; with xz use `xz -t`, for an archive `tar -tf`:
    @test-archive
-3. [reads] Look for a full disk or an upload limit on the way.
+3. [asks] Look for a full disk or an upload limit on the way.
 """
 
 from collections.abc import Iterator

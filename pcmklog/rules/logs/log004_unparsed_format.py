@@ -9,7 +9,7 @@ reported if it has timestamps, because it is read near incidents.
 The file was not read: the report may miss a fault that it shows.
 
 ## What to do
-1. [reads] Check whether the file belongs to the cluster. If not, ignore this finding.
+1. [asks] Check whether the file belongs to the cluster. If not, ignore this finding.
 2. [reads] If it does, export the log in a known format (syslog, journal, Corosync or Pacemaker), for example:
    @export-journal
 """

@@ -12,7 +12,7 @@ one log was rotated.
    @list-logs on='that node'
 2. [reads] Or collect the logs of all nodes again, for the same time:
    @collect-report
-3. [reads] Check whether the clock or the year of one node is wrong.
+3. [asks] Check whether the clock or the year of one node is wrong.
 """
 
 from collections.abc import Iterator

@@ -10,7 +10,7 @@ No resource is started or moved until the new membership has formed. A member th
 fenced, and its resources are recovered on another node.
 
 ## What to do
-1. [reads] Find out why the token timed out. Look for a crash, a paused host or a network failure:
+1. [asks] Find out why the token timed out. Look for a crash, a paused host or a network failure:
    @show-links on=each
    @show-interface-counters on=each
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes

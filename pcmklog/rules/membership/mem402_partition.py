@@ -12,11 +12,11 @@ Both sides may run the same resources and damage their data unless fencing works
 In a two-node cluster both keep quorum, so only fencing decides.
 
 ## What to do
-1. [reads] Find out what separated the nodes at that time. Check the switches, VLANs and bonds, and the firewall rules
+1. [asks] Find out what separated the nodes at that time. Check the switches, VLANs and bonds, and the firewall rules
    for UDP 5405 and the other link ports:
    @show-links on=each
    @show-interface-counters on=each
-2. [reads] Check that no resource runs on both sides:
+2. [asks] Check that no resource runs on both sides:
    @show-status
 3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`. CMAN stops such a node itself.
 4. [interrupts: quorum-device] Add a second knet link on separate hardware. Replace `two_node` with a quorum device or a

@@ -9,12 +9,12 @@ Services are recovered late or not at all: while the membership changes, nodes c
 fencing is decided on outdated information.
 
 ## What to do
-1. [reads] Find out what disrupts the membership each time. Look for token timeouts (MEM401), a link that flaps
+1. [asks] Find out what disrupts the membership each time. Look for token timeouts (MEM401), a link that flaps
    (MEM404), a node that is paused (MEM405):
    @show-links
 2. [reads] Compare the totem settings on all nodes. `token`, `consensus` and encryption must be equal:
    @show-totem-settings
-3. [reads] Check that each cluster in the same network has its own multicast address, port and `cluster_name`. To change
+3. [asks] Check that each cluster in the same network has its own multicast address, port and `cluster_name`. To change
    them, see `pcmklog explain restart-all-nodes`. The keys of fence_scsi depend on the name.
 """
 

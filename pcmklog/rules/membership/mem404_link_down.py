@@ -13,17 +13,17 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. [reads] Find out what took the link down, such as its interface, cable, switch port, a route or a firewall rule for
+1. [asks] Find out what took the link down, such as its interface, cable, switch port, a route or a firewall rule for
    its UDP port. Check which links are down:
    @show-links on=each
-2. [reads] Check the affected network path between the nodes: interfaces, cables, switch ports, bonds,
+2. [asks] Check the affected network path between the nodes: interfaces, cables, switch ports, bonds,
    routes and packet filters:
    @show-interface-counters on=each
    @show-interface on=each
 3. [changes: network] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an
    MTU of 1500):
    @test-mtu
-4. [reads] Check firewall rules for its UDP port, and what was changed in the network at that time.
+4. [asks] Check firewall rules for its UDP port, and what was changed in the network at that time.
 5. Never take the interface down with `ifdown` while Corosync runs. Put a ring marked FAULTY back in service:
    @reenable-ring
 """

@@ -10,11 +10,11 @@ token timeout does not explain a lost node, and is only information beside one o
 If the pause is longer than the token timeout, the other nodes drop the node from the cluster and fence it.
 
 ## What to do
-1. [reads] Find out what paused <node> at that time. Possible causes are a snapshot, backup or live migration of the
+1. [asks] Find out what paused <node> at that time. Possible causes are a snapshot, backup or live migration of the
    virtual machine, maintenance by the cloud provider, memory pressure, and a disk that hung:
    @read-kernel-log
    @show-past-cpu
-2. [reads] Check that Corosync runs with real-time priority (CFG712):
+2. [asks] Check that Corosync runs with real-time priority (CFG712):
    @show-corosync-priority
 3. [changes] If such pauses cannot be avoided, increase `totem.token` on all nodes so that it exceeds the longest pause
    (Azure recommends 30000 ms).

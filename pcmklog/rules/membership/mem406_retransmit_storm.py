@@ -10,7 +10,7 @@ not be the one with the fault. If it gets worse, the token times out or the node
 cluster.
 
 ## What to do
-1. [reads] Look for packet loss in the error and drop counters of the switch ports and network interfaces:
+1. [asks] Look for packet loss in the error and drop counters of the switch ports and network interfaces:
    @show-interface-counters on=each
    @show-udp-counters on=each
 2. [reads] Test the MTU between the nodes (1472 for an MTU of 1500):

@@ -12,7 +12,7 @@ Services that ran there are down until the node has been fenced and another node
 the other nodes wait, or risk running them twice.
 
 ## What to do
-1. [reads] Check whether <node> was fenced:
+1. [asks] Check whether <node> was fenced:
    @show-fencing-history
 2. [reads] Read the log of <node> for the minute before it was lost. Look for a reset, a power failure, a Corosync
    crash, a memory shortage or a network card failure:

@@ -13,7 +13,7 @@ Without quorum no resource starts; nodes that have quorum alone start the same r
 1. [changes] Allow UDP port 5405 between the nodes, and give them the same configuration.
    Compare addresses, transport, port, `cluster_name`, encryption, and the authkey:
    @hash-files files='/etc/corosync/corosync.conf /etc/corosync/authkey' on=each
-2. [reads] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
+2. [asks] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
    @show-addresses
 3. [changes] Open UDP 5405 (before 3.0: 5404 and 5405) in the firewall of all nodes.
 4. With firewalld:

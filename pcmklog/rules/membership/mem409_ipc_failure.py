@@ -10,11 +10,11 @@ Operations and fencing that need this node time out: it is a member, but misses 
 configuration.
 
 ## What to do
-1. [reads] Check whether Corosync is slow. Look for pauses (MEM405), retransmissions (MEM406) and frequent membership
+1. [asks] Check whether Corosync is slow. Look for pauses (MEM405), retransmissions (MEM406) and frequent membership
    changes (MEM403):
    @show-links
    @show-load
-2. [reads] Check the free space for the daemons' message buffers:
+2. [asks] Check the free space for the daemons' message buffers:
    @show-free-space-of files=/dev/shm
 3. @goal pacemaker-restarted when='If a daemon still logs "Bad handle" or "Bad file descriptor"'
 4. [changes] If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can

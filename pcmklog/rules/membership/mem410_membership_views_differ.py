@@ -9,7 +9,7 @@ The nodes may decide differently which node is fenced and where resources run.
 ## What to do
 1. [reads] Save the flight recorder before anything is restarted:
    @save-blackbox
-2. [reads] Look for node ids that two nodes share (CFG703), for two clusters with one address and port, and for
+2. [asks] Look for node ids that two nodes share (CFG703), for two clusters with one address and port, and for
    different versions of Corosync (VER307).
 3. [goal: restart-all-nodes] all nodes run an updated Corosync, and have formed a new membership.
 """

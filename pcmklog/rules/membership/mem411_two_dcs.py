@@ -9,9 +9,9 @@ reported.
 Resources may be started twice, and one node may fence the other, because two schedulers decide independently.
 
 ## What to do
-1. [reads] Check which DC each node reports, and whether any resource is running twice:
+1. [asks] Check which DC each node reports, and whether any resource is running twice:
    @show-status on=each
-2. [reads] Find out why the two nodes do not take part in the same election. Look for incompatible Pacemaker versions or
+2. [asks] Find out why the two nodes do not take part in the same election. Look for incompatible Pacemaker versions or
    stacks (VER302, VER304, VER305), a shared node name or id (CFG703, CFG713), or a firewall.
 3. [goal: work-on-node] only one node is DC, and both have the same version and configuration.
 """

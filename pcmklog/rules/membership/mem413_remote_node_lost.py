@@ -10,11 +10,11 @@ Services that ran on the node are recovered on another node once it has been fen
 down.
 
 ## What to do
-1. [reads] Check whether <node> was running at that time. If it was not, find out why it went down:
+1. [asks] Check whether <node> was running at that time. If it was not, find out why it went down:
    @list-boots
-2. [reads] Check the service on <node>:
+2. [asks] Check the service on <node>:
    @show-service unit=pacemaker_remote
-3. [reads] Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
+3. [asks] Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
 4. @goal failure-cleared when='When <node> is up again'
 """
 

@@ -23,7 +23,7 @@ The cluster runs no resources there, so after another failure there may be no no
 the cluster does not react to failures at all.
 
 ## What to do
-1. [reads] Check whether somebody stopped the cluster or set standby or maintenance mode on purpose. For the
+1. [asks] Check whether somebody stopped the cluster or set standby or maintenance mode on purpose. For the
    way back from those, see `pcmklog explain standby-ended` and `pcmklog explain maintenance-ended`.
 2. @goal node-runs when='If <node> is offline and not meant to stay out'
 """

@@ -11,9 +11,9 @@ The node leaves the cluster at once: Pacemaker's daemons exit, and the resources
 other nodes fence it, or start the same resources a second time if fencing is not available.
 
 ## What to do
-1. [reads] Check which services are running and where:
+1. [asks] Check which services are running and where:
    @show-status
-2. [reads] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
+2. [asks] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
    @read-log
 3. @goal node-runs
 4. [reads] In future, Pacemaker has to be stopped before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong

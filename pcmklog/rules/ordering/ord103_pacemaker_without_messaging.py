@@ -11,7 +11,7 @@ The node runs no resources. Pacemaker gives up after its last try and does not s
 later.
 
 ## What to do
-1. [reads] Check whether Corosync is running on <node>. If it is not, find out why:
+1. [asks] Check whether Corosync is running on <node>. If it is not, find out why:
    @show-cluster-services
    @read-cluster-log
 2. @goal node-runs

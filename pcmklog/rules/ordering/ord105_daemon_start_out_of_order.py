@@ -11,7 +11,7 @@ A controller that starts before the CIB manager, the fencer or the executor cann
 the node then runs no resources. A different order points to a patched or mixed installation.
 
 ## What to do
-1. [reads] Check that all Pacemaker packages on <node> are of one build:
+1. [asks] Check that all Pacemaker packages on <node> are of one build:
    @list-packages
    @verify-packages
 2. [changes: cluster-packages] If they are not, or if the order is wrong again at the next startup, reinstall the

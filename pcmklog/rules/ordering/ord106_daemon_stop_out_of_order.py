@@ -13,7 +13,7 @@ keep running, the shutdown hangs, or the node is fenced.
 ## What to do
 1. [changes] Correct the script, monitoring or runbook that signals single daemons on <node>: only pacemakerd may stop
    them.
-2. [reads] Check whether resources or daemons were left running there:
+2. [asks] Check whether resources or daemons were left running there:
    @list-daemons
    @show-status on=other
 """

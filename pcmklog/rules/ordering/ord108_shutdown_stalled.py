@@ -15,7 +15,7 @@ The resources of the node are unavailable until the shutdown is complete: no oth
 killed now, it must be fenced first.
 
 ## What to do
-1. [reads] [premise: daemons-remain] Check which resource or daemon does not stop on <node>:
+1. [asks] [premise: daemons-remain] Check which resource or daemon does not stop on <node>:
    @show-status
    @list-daemons
 2. [goal: hung-shutdown] the shutdown of <node> is complete, and no resource is left running there.

@@ -13,18 +13,18 @@ All services of the node were cut off: file systems and databases have to recove
 only after fencing.
 
 ## What to do
-1. [reads] Find out why <node> stopped responding: a hang or kernel crash, a loss of power, or a reset by a watchdog, an
+1. [asks] Find out why <node> stopped responding: a hang or kernel crash, a loss of power, or a reset by a watchdog, an
    operator or the hypervisor. List its boots, and check whether it was fenced before it fell silent:
    @list-boots
    @show-fencing-history
 2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. [reads] Check the event log of the management controller (BMC) of <node> for that time. For a virtual machine, check
+3. [asks] Check the event log of the management controller (BMC) of <node> for that time. For a virtual machine, check
    the hypervisor's log instead. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
    If that log has no entry before the node was fenced, the node or its Corosync probably hung. In that case, check
    your monitoring for high load, swapping or stalled storage at that time.
-4. [reads: kernel] Look in its kernel log for errors of file systems and DRBD before the node runs resources again.
+4. [asks: kernel] Look in its kernel log for errors of file systems and DRBD before the node runs resources again.
    @goal node-runs
 """
 

@@ -11,7 +11,7 @@ Services are not affected: the second instance is refused and the first continue
 places, such as an init script and systemd. Corosync before 2.4.4 could crash when a second one was started.
 
 ## What to do
-1. [reads] Find out what starts it twice on <node>:
+1. [asks] Find out what starts it twice on <node>:
    @list-starters
 2. [changes] Disable one of the two. With CMAN only `service cman start` may start Corosync.
 3. [changes] With the plugin and `ver: 0`, disable Pacemaker's init script. If pacemakerd is to start the daemons

@@ -14,7 +14,7 @@ Elections after a change of the membership, or after a command has replaced the 
 Without a DC no resource is started, moved or recovered, and no node is fenced.
 
 ## What to do
-1. [reads] Look for a member that cannot take part in the election: Pacemaker not started (ORD104), another `ver:` of
+1. [asks] Look for a member that cannot take part in the election: Pacemaker not started (ORD104), another `ver:` of
    the plugin (VER302) or another release (VER305, VER306):
    @show-status on=node
    @show-quorum

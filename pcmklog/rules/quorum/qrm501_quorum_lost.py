@@ -10,9 +10,9 @@ Without quorum Pacemaker stops the services on this node (by default, `no-quorum
 fences no other node. They are down until enough members are back.
 
 ## What to do
-1. [reads] Check how many votes are needed, and which members or quorum devices are not voting:
+1. [asks] Check how many votes are needed, and which members or quorum devices are not voting:
    @show-quorum
-2. [reads] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
+2. [asks] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
    many nodes shut down at once.
 3. [reads] If they cannot come back, see `pcmklog explain force-quorum`.
 """

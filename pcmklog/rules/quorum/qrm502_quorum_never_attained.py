@@ -14,7 +14,7 @@ The services stay down: Pacemaker runs, but without quorum it starts no resource
 ## What to do
 1. [reads] The missing members have to be online. Check which they are, and how many votes are needed:
    @show-quorum
-2. [reads] Find out why they are not members: Pacemaker or Corosync not started (ORD104), no common membership (MEM408),
+2. [asks] Find out why they are not members: Pacemaker or Corosync not started (ORD104), no common membership (MEM408),
    another node id, key or address (CFG701 to CFG706), or too many expected votes (QRM504).
 3. [reads] `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set by `two_node`).
    If the other node cannot come back, see `pcmklog explain force-quorum`.

@@ -15,10 +15,10 @@ Services continue as long as the nodes have quorum without the device; if anothe
 stop.
 
 ## What to do
-1. [reads] Check whether <node> is connected to the device, and whether its vote counts:
+1. [asks] Check whether <node> is connected to the device, and whether its vote counts:
    @show-qdevice
    @show-quorum
-2. [reads] Check whether the node is connected (TCP port 5403, certificates):
+2. [asks] Check whether the node is connected (TCP port 5403, certificates):
    @show-qnetd
 3. [reads] With qdiskd, check the paths to the disk; the token timeout must be longer than twice `interval` times `tko`:
    @show-paths

@@ -8,7 +8,7 @@ The agent was killed in the middle of its work, and the cluster recovers the res
 been slow. If several resources time out at once, the cause is the machine: load, storage or name resolution.
 
 ## What to do
-1. [reads] Find out what <resource> was waiting for. Read the last messages from its agent, the service and the kernel
+1. [asks] Find out what <resource> was waiting for. Read the last messages from its agent, the service and the kernel
    before the timeout:
 
    @read-log

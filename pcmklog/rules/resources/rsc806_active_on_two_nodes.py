@@ -17,9 +17,9 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
 
 ## What to do
 1. [reads] First check for file system damage, replication problems and duplicate IP addresses.
-2. [reads] Check where the resource is active now:
+2. [asks] Check where the resource is active now:
    @locate-resource
-3. [reads] Find out why it was started while it was still running on the other node. Usually, that node was assumed to
+3. [asks] Find out why it was started while it was still running on the other node. Usually, that node was assumed to
    be down and was not fenced.
 4. [changes: enable-fencing] Configure fencing. For a test, see `pcmklog explain test-fencing`.
 """

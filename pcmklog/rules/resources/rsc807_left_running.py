@@ -9,11 +9,11 @@ Nothing monitors these resources any more, and another node may start them a sec
 maintenance mode, or with `is-managed=false`, they are left running on purpose; then this is only information.
 
 ## What to do
-1. [reads] Check whether the resources were meant to keep running because they were in maintenance mode or unmanaged. If
+1. [asks] Check whether the resources were meant to keep running because they were in maintenance mode or unmanaged. If
    so, leave them alone:
    @show-status
 2. [reads] Otherwise see what is still running on <node>. Do not start it on another node while it runs there.
-3. [reads] Find out why the shutdown did not stop the resources. Possible reasons are a failed stop,
+3. [asks] Find out why the shutdown did not stop the resources. Possible reasons are a failed stop,
    `shutdown-escalation`, or no DC to run the stops.
 """
 

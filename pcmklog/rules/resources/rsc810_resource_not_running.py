@@ -29,9 +29,9 @@ A resource that has just lost its last node by a failed operation is RSC801 to R
 The service is down, and the cluster does not start it by itself.
 
 ## What to do
-1. [reads] Find out why the resource is not running:
+1. [asks] Find out why the resource is not running:
    @explain-resource
-2. [reads] Look for the usual reasons, which are lost quorum, no usable fencing device, a constraint that allows no
+2. [asks] Look for the usual reasons, which are lost quorum, no usable fencing device, a constraint that allows no
    node, or a fail count that reached migration-threshold:
    @show-status
 3. @goal failure-cleared when='If it has failed'

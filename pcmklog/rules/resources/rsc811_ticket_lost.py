@@ -9,9 +9,9 @@ Services that depend on the ticket are stopped, demoted or fenced (`loss-policy`
 until a site has the ticket again.
 
 ## What to do
-1. [reads] Check which site has the ticket now:
+1. [asks] Check which site has the ticket now:
    @show-tickets
-2. [reads] Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
+2. [asks] Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
 3. [goal: grant-ticket] the sites are connected again, and one of them has the ticket.
 """
 

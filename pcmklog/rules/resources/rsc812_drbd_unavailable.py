@@ -12,7 +12,7 @@ Without quorum the resource cannot be written on that node: writes wait or fail 
 become read-only, and services on it hang or stop. Without its local disk a node depends on the copy of another node.
 
 ## What to do
-1. [reads] Check which connections and disks are missing:
+1. [asks] Check which connections and disks are missing:
    @show-drbd
 2. [changes] After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again
    by itself, unless it is `StandAlone`: then see `pcmklog explain connect-drbd`, because that overwrites one copy.

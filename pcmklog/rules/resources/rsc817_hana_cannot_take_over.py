@@ -18,7 +18,7 @@ output shows it at the end.
 If the primary fails, the database is down until it can be started again on the same site.
 
 ## What to do
-1. [reads] Check the replication state on the primary and the cluster's attributes:
+1. [asks] Check the replication state on the primary and the cluster's attributes:
    @show-hana-replication
    @show-hana-attributes
 """

@@ -9,7 +9,7 @@ Services on the node may time out and the node may be fenced: storage that does 
 the CIB and sbd, and a stuck CPU pauses Corosync.
 
 ## What to do
-1. [reads] Check the storage paths, device errors and NFS servers of <node>:
+1. [asks] Check the storage paths, device errors and NFS servers of <node>:
    @show-paths
    @search-kernel-log pattern='i/o error|timeout|blocked'
 2. [reads] On a virtual machine, check the host for overcommitment, snapshots and live migrations. If many CPUs were

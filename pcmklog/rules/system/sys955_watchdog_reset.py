@@ -13,11 +13,11 @@
 The machine is reset without stopping its resources as soon as the watchdog timeout expires.
 
 ## What to do
-1. [reads] Find out which program used the watchdog of <node>. Only one of sbd, Corosync and systemd
+1. [asks] Find out which program used the watchdog of <node>. Only one of sbd, Corosync and systemd
    (`RuntimeWatchdogSec`) may use it:
    @list-watchdogs
    @search-log pattern=watchdog
-2. [reads] Find out why that program stopped renewing the watchdog. It may have been killed, hung or received no CPU
+2. [asks] Find out why that program stopped renewing the watchdog. It may have been killed, hung or received no CPU
    time (SYS954, MEM405). Latency warnings from sbd indicate unavailable storage.
 3. [changes] Make the timeout longer than the longest pause of the machine, backups and live migration included.
    With sbd, first increase the timeouts that must remain longer, which are the fencing timeout and msgwait or

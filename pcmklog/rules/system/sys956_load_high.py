@@ -10,7 +10,7 @@ its effect.
 Recovery takes longer: above the threshold the controller runs fewer operations at once.
 
 ## What to do
-1. [reads] Find out what caused the load on <node> at that time, and compare it with the number of CPUs. Agents that
+1. [asks] Find out what caused the load on <node> at that time, and compare it with the number of CPUs. Agents that
    wait for storage count as load too (SYS954):
    @show-past-load
 2. Change `load-threshold` (default 80 %) only if the load is normal for this host:

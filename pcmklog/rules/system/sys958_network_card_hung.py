@@ -9,7 +9,7 @@ The interface sends nothing until the card is reset, although its link stays up.
 cut off from the others, loses quorum and is fenced.
 
 ## What to do
-1. [reads] Check how often it happened on <node>, and on which interface:
+1. [asks] Check how often it happened on <node>, and on which interface:
    @search-all-kernel-logs pattern='hang|NETDEV WATCHDOG|reset adapter'
 2. For e1000e and igb cards, switch off segmentation offload, and make it permanent in the network configuration:
    @disable-offload

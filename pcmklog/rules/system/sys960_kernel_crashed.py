@@ -17,7 +17,7 @@ process are never released, so that file systems, DRBD or DLM may hang until the
 1. [reads: other] Read the call trace on <node>. It shows the module that failed. After a panic it is only on the
    console, in the management board's log, or in a dump of kdump:
    @list-kernel-dumps
-2. [reads] Look for a newer kernel or driver that corrects it.
+2. [asks] Look for a newer kernel or driver that corrects it.
 3. [reads] A kernel that kept running after the error is no longer reliable. [goal: work-on-node] <node> runs a freshly
    booted kernel.
 """

@@ -14,7 +14,7 @@ Processes that use the storage wait or fail: monitors time out, file systems and
 the node is then fenced.
 
 ## What to do
-1. [reads] Check the paths and the disks of <node>:
+1. [asks] Check the paths and the disks of <node>:
    @show-paths
    @list-disks
    @show-iscsi-sessions

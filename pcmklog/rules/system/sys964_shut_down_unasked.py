@@ -11,7 +11,7 @@ A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine dow
 Its services are interrupted, and the cluster lacks that node until it is back.
 
 ## What to do
-1. [reads] Check the log of the hypervisor, cloud provider or BMC to find out who shut <node> down at <time>, and
+1. [asks] Check the log of the hypervisor, cloud provider or BMC to find out who shut <node> down at <time>, and
    whether it should stay off.
    @goal node-runs when='If the node is meant to run'
 """

@@ -12,7 +12,7 @@ membership looks healthy meanwhile.
 ## What to do
 1. [goal: migrate-to-ver-1] all nodes run the plugin with `ver: 1`, which needs Pacemaker 1.1.3 or later and an outage
    of all services.
-2. [reads] Check that the blocks are equal; without `ver` it is 0:
+2. [asks] Check that the blocks are equal; without `ver` it is 0:
    @show-service-block
 3. [reads] A node with `ver: 1` can hang for as long as the DC has `ver: 0`.
 """

@@ -12,7 +12,7 @@ cannot exchange messages with Pacemaker on another stack.
 ## What to do
 1. [reads] Decide which stack to keep. Normally that is the stack of the nodes that have quorum and run the services.
    [goal: unify-stacks] all nodes run that stack.
-2. [reads] Check which stack each node runs:
+2. [asks] Check which stack each node runs:
    @show-corosync-release
    @show-stack
 3. [changes] If they are to be two clusters during a migration, give the new one its own multicast address, port and

@@ -10,8 +10,8 @@ The node is a member with a vote, but it runs no resources. A pacemakerd that is
 its daemons fail.
 
 ## What to do
-1. [reads] Check `ver:` in the service block of corosync.conf on <node>: only 0 and 1 exist, 1 since Pacemaker 1.1.3.
-2. [reads] Check that the plugin is installed, for the same architecture as Corosync:
+1. [asks] Check `ver:` in the service block of corosync.conf on <node>: only 0 and 1 exist, 1 since Pacemaker 1.1.3.
+2. [asks] Check that the plugin is installed, for the same architecture as Corosync:
    @list-files files='/usr/libexec/lcrso/pacemaker.lcrso /usr/lib*/lcrso/pacemaker.lcrso'
    @list-packages
 3. @goal node-restarted when='Once the cause is removed'

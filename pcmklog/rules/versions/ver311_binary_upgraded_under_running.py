@@ -12,7 +12,7 @@ A daemon that is restarted after an update runs the new release together with th
 upgrade was planned, an automatic update did this.
 
 ## What to do
-1. [reads] Check which releases are installed, and which daemons still run a program that was replaced:
+1. [asks] Check which releases are installed, and which daemons still run a program that was replaced:
    @list-packages
    @list-replaced-binaries
 2. @goal node-restarted when='If a daemon still runs a program that was replaced'

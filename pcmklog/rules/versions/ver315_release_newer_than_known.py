@@ -10,7 +10,7 @@ Findings may be missing, and a step of a startup may seem not to be logged.
 ## What to do
 1. Update pcmklog:
    @upgrade-pcmklog
-2. [reads] Check the errors that were not recognised in the report.
+2. [asks] Check the errors that were not recognised in the report.
 3. [reads] If messages are still missing, add them in a folder of your own:
    @analyze-with-messages
 """

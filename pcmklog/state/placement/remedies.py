@@ -34,10 +34,10 @@ STEPS: dict[str, tuple[str, ...]] = {
     ),
     "fatal-error": ("[changes] Correct the parameters of the resource", CLEARED, "resource"),
     "on-fail": ("[changes] Check the service and fix the cause of its failure", CLEARED, "resource"),
-    "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
-    "quorum": ("[reads] Check which nodes or votes are missing", "@show-quorum"),
+    "unclean": ("[asks] Check whether the node has been fenced", "@show-fencing-history"),
+    "quorum": ("[asks] Check which nodes or votes are missing", "@show-quorum"),
     "ticket": (
-        "[reads] Check which site holds the ticket. If no other site has it, see `pcmklog explain grant-ticket`",
+        "[asks] Check which site holds the ticket. If no other site has it, see `pcmklog explain grant-ticket`",
         "@show-tickets",
     ),
     "no-promotion-score": (
@@ -144,7 +144,7 @@ def _lift_by_attribute(reason: Reason, cib: Cib) -> str | None:
     """Return the step for a rule that tests a node attribute."""
     tested = [name for name in reason.attributes if not name.startswith("#")]
     if any(is_measured(cib, name) for name in tested):
-        sentence = "[reads] Find out what should set the attribute, such as a ping resource, and why"
+        sentence = "[asks] Find out what should set the attribute, such as a ping resource, and why"
         return _write_step(sentence, "@show-attributes")
     if any(is_agent_attribute(cib, name) for name in reason.attributes):
         return _write_step(AGENT_ATTRIBUTE, "@show-attributes")
@@ -157,7 +157,7 @@ def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: s
     own = cib.nodes[node].attributes if node in cib.nodes else Values()
     name = next((one for one in tested if one not in own), tested[0])
     if name in own and own[name].owner == "status":  # it overrides a permanent one
-        return _write_step("[reads] Find out who gave the transient attribute this value, and why", "@show-attributes")
+        return _write_step("[asks] Find out who gave the transient attribute this value, and why", "@show-attributes")
     is_plain = len(tested) == 1 or name not in own
     value = _find_required_value(reason.subject, name, cib) or former_value
     value = (value or _find_allowed_value(reason.subject, name, cib)) * is_plain

@@ -68,7 +68,7 @@ def test_a_printed_procedure_is_complete_and_needs_no_pcmklog(cluster):
         for guide in list_guides([f"See `pcmklog explain {name}`."], cluster):
             text = "\n".join((guide.conditions, *guide.steps))
             assert guide.conditions
-            assert not re.search(r"pcmklog|\[(?:reads|changes|if-)|@[a-z]|(?m::$(?!\n`))", text), name
+            assert not re.search(r"pcmklog|\[(?:reads|asks|changes|if-)|@[a-z]|(?m::$(?!\n`))", text), name
             if re.search(r"step \d", text) and name in load_guides():
                 assert len(guide.steps) == len(re.findall(r"(?m)^\d+\. ", load_guides()[name]["steps"])), name
 

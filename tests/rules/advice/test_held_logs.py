@@ -32,7 +32,7 @@ NO_SEARCH = re.compile(
     r"the log describes as|kept syslog and Pacemaker from starting"
 )
 """The data of a database, and sentences that only mention a log."""
-OF_OTHER_LOG = re.compile(r"\[reads: other\] [^\[@]*?(?=[.:]\s*(?:[\[@]|$))")
+OF_OTHER_LOG = re.compile(r"\[(?:reads|asks): other\] [^\[@]*?(?=[.:]\s*(?:[\[@]|$))")
 READS_LOG = re.compile(r"\b(?:journalctl|dmesg|ausearch)\b|\b(?:z?grep|tail|less|cat)\b.*/var/log")
 
 
