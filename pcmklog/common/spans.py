@@ -1,6 +1,6 @@
-"""Merge ranges of time or of text."""
+"""Join what lies close together: ranges that overlap, and items that follow each other."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 Span = tuple[float, float]
 
@@ -14,3 +14,18 @@ def merge_spans[Bound: float](spans: Iterable[tuple[Bound, Bound]]) -> list[tupl
         else:
             merged.append((since, until))
     return merged
+
+
+def split_runs[Item](items: Iterable[Item], continues: Callable[[Item, Item], bool]) -> list[list[Item]]:
+    """Return the items in runs.  `continues` decides for an item and the next one whether they share a run.
+
+    >>> split_runs([1, 2, 5], lambda last, number: number - last == 1)
+    [[1, 2], [5]]
+    """
+    runs: list[list[Item]] = []
+    for item in items:
+        if runs and continues(runs[-1][-1], item):
+            runs[-1].append(item)
+        else:
+            runs.append([item])
+    return runs

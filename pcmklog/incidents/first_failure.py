@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.spans import split_runs
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
 
@@ -68,10 +69,7 @@ def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:
     if not first.daemon or first.variant not in load_graph().from_outside:
         return []
     alike = (finding for finding in findings if (finding.code, finding.variant) == (first.code, first.variant))
-    rows: list[list[Finding]] = []
-    for finding in sorted((finding for finding in alike if finding.at), key=lambda finding: finding.at or 0.0):
-        if not rows or (finding.at or 0.0) - (rows[-1][-1].at or 0.0) > SERIES_S:
-            rows.append([])
-        rows[-1].append(finding)
+    dated = sorted((finding for finding in alike if finding.at), key=lambda finding: finding.at or 0.0)
+    rows = split_runs(dated, lambda last, finding: (finding.at or 0.0) - (last.at or 0.0) <= SERIES_S)
     own = next((row for row in rows if any(finding is first for finding in row)), [])
     return own if len({(finding.node, finding.daemon) for finding in own}) > 1 else []

@@ -3,6 +3,7 @@
 from collections.abc import Container, Iterator, Mapping, Sequence
 from hashlib import sha256
 
+from pcmklog.common.spans import split_runs
 from pcmklog.incidents.findings.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
@@ -113,7 +114,7 @@ def _context(store: Store, sources: Mapping[str, Row], evidence: list[Section]) 
         source = sources[path]
         above = source.first_line - 1
         parts = (n + above for line in lines for n in store.find_line_parts(source.id, line["line"] - above))
-        for group in _near(sorted(parts)):
+        for group in split_runs(sorted(parts), lambda last, number: number - last <= 2 * CONTEXT + 1):
             first = max(source.first_line, group[0] - CONTEXT)
             inside = store.quote_lines(
                 source.id, first - source.first_line + 1, group[-1] + CONTEXT - source.first_line + 1
@@ -128,13 +129,3 @@ def _context(store: Store, sources: Mapping[str, Row], evidence: list[Section]) 
                 }
             )
     return excerpts
-
-
-def _near(numbers: list[int]) -> list[list[int]]:
-    groups: list[list[int]] = []
-    for number in numbers:
-        if groups and number - groups[-1][-1] <= 2 * CONTEXT + 1:
-            groups[-1].append(number)
-        else:
-            groups.append([number])
-    return groups

@@ -27,6 +27,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.spans import split_runs
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -84,16 +85,10 @@ STRONGEST = (
 )
 def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
     """Report a CIB that was edited, damaged or lost on disk, in one finding for each node and episode."""
-    groups: list[list[Row]] = []
     rows = sorted(
         (*store.rows(DAMAGED), *store.rows(VANISHED)), key=lambda row: (row.node or "", row.ts or 0.0, row.id)
     )
-    for row in rows:
-        before = groups[-1][-1] if groups else None
-        if before is not None and before.node == row.node and (row.ts or 0.0) - (before.ts or 0.0) <= EPISODE:
-            groups[-1].append(row)
-        else:
-            groups.append([row])
+    groups = split_runs(rows, lambda last, row: last.node == row.node and (row.ts or 0.0) - (last.ts or 0.0) <= EPISODE)
     for group in groups:
         first, until = min(group, key=_strength), group[-1].ts
         found = Finding(

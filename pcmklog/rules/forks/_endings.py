@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from operator import itemgetter
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
@@ -206,11 +207,5 @@ def split_series[Item](store: Store, items: Iterable[tuple[float, Item]], gap: f
 
 def group_episodes[Item](items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:
     """Group items that are in order of time; in a group none is more than `gap` seconds after the last."""
-    groups: list[list[Item]] = []
-    last = float("-inf")
-    for ts, item in items:
-        if not groups or ts - last > gap:
-            groups.append([])
-        groups[-1].append(item)
-        last = ts
-    return groups
+    runs = split_runs(items, lambda last, pair: pair[0] - last[0] <= gap)
+    return [[item for _, item in run] for run in runs]

@@ -22,6 +22,7 @@ fenced, and its resources are recovered on another node.
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -49,13 +50,8 @@ BEFORE = 10.0  # seconds before a loss in which the token was late
 @rule("MEM401", "token-lost", "error", reads=("totem.membership_formed", "totem.token_lost"))
 def token_lost(store: Store) -> Iterator[Finding]:
     """Report losses of Corosync's token; those of one ring at about the same time are one finding."""
-    groups: list[list[tuple[Event, float]]] = []
-    for event, ts in pair_with_times(store.events("totem.token_lost")):
-        if groups and ts - groups[-1][-1][1] <= EPISODE:
-            groups[-1].append((event, ts))
-        else:
-            groups.append([(event, ts)])
-    for group in groups:
+    losses = pair_with_times(store.events("totem.token_lost"))
+    for group in split_runs(losses, lambda last, loss: loss[1] - last[1] <= EPISODE):
         yield _finding(store, [event for event, _ in group], group[0][1], group[-1][1])
 
 

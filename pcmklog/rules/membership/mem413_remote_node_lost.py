@@ -20,7 +20,9 @@ down.
 
 from collections.abc import Iterator
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -76,17 +78,8 @@ _services = index_by_time(SERVICES)
 )
 def remote_node_lost(store: Store) -> Iterator[Finding]:
     """Report lost connections to Pacemaker Remote nodes, by node and episode."""
-    groups: dict[str, list[list[Row]]] = {}
-    for row in store.rows(LOST):
-        if not row.node:
-            continue
-        mine = groups.setdefault(row.node, [])
-        last = mine[-1][-1].ts if mine else None
-        if mine and (row.ts is None or last is None or row.ts - last < EPISODE):
-            mine[-1].append(row)
-        else:
-            mine.append([row])
-    for node, episodes in groups.items():
+    for node, rows in group_rows((row for row in store.rows(LOST) if row.node), "node").items():
+        episodes = split_runs(rows, lambda last, row: row.ts is None or last.ts is None or row.ts - last.ts < EPISODE)
         yield from (_finding(store, node, episode) for episode in episodes)
 
 

@@ -26,6 +26,7 @@ the other nodes.
 
 from collections.abc import Iterator
 
+from pcmklog.common.spans import split_runs
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -82,13 +83,8 @@ REASONS = {
 def startup_incomplete(store: Store) -> Iterator[Finding]:
     """Report startups that did not complete; consecutive ones of a node are one finding."""
     starts = (start for start in list_failed_starts(store) if start.kind in REASONS)
-    episodes: list[list[FailedStart]] = []
-    for start in sorted(starts, key=lambda start: (start.node, start.at)):
-        last = episodes[-1][-1] if episodes else None
-        if last is not None and last.node == start.node and start.at <= last.until + EPISODE:
-            episodes[-1].append(start)
-        else:
-            episodes.append([start])
+    ordered = sorted(starts, key=lambda start: (start.node, start.at))
+    episodes = split_runs(ordered, lambda last, start: last.node == start.node and start.at <= last.until + EPISODE)
     yield from map(_report_episode, episodes)
     for failure in find_unit_failures(store):
         if failure.starting:

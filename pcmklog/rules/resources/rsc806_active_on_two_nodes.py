@@ -27,6 +27,7 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from pcmklog.common.spans import split_runs
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -71,13 +72,8 @@ order by t.n, e.kind desc, e.ts, e.id
 )
 def active_on_two_nodes(store: Store) -> Iterator[Finding]:
     """Report resources that were active on two nodes; what the schedulers say within a minute is one finding."""
-    groups: list[list[Row]] = []
-    for row in store.rows(TOLD):
-        last = groups[-1][-1].ts if groups else None
-        if groups and (row.ts is None or last is None or row.ts - last < EPISODE):
-            groups[-1].append(row)
-        else:
-            groups.append([row])
+    rows = store.rows(TOLD)
+    groups = split_runs(rows, lambda last, row: row.ts is None or last.ts is None or row.ts - last.ts < EPISODE)
     probes = _probes(store, groups)
     # Without a probe, "might be active" proves nothing; the results of operations may.
     certain = {n: one for n, one in enumerate(groups) if n in probes or any(row.rsc and not row.maybe for row in one)}

@@ -26,7 +26,9 @@ The machine is reset without stopping its resources as soon as the watchdog time
 
 from collections.abc import Iterator
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -101,15 +103,8 @@ SERVANTS = {"cluster": "Corosync", "pcmk": "Pacemaker"}
 def watchdog_reset(store: Store) -> Iterator[Finding]:
     """Report that a watchdog reset a node or was about to; a node's lines within two minutes are one finding."""
     yield from _near(store)
-    groups: dict[str, list[list[Row]]] = {}
-    for row in store.rows(QUERY):
-        known = groups.setdefault(row.node, [])
-        if known and (row.ts or 0.0) - (known[-1][-1].ts or 0.0) < EPISODE:
-            known[-1].append(row)
-        else:
-            known.append([row])
-    for node, known in groups.items():
-        for group in known:
+    for node, rows in group_rows(store.rows(QUERY), "node").items():
+        for group in split_runs(rows, lambda last, row: (row.ts or 0.0) - (last.ts or 0.0) < EPISODE):
             if all(_at_shutdown(store, row) for row in group):
                 continue
             what = f"no longer renewed at {clock(group[0].ts)}: {group[0].text.rstrip('.!')}"

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.spans import split_runs
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, DeviceValue, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
@@ -46,13 +47,8 @@ def list_attempts(store: Store, finding: Finding) -> list[Attempt]:
         began, ended = episode.began, episode.rows[-1].ts
         if began and ended and not episode.successes and any(row.id in evidence for row in episode.failures):
             errors = select_agent_errors(store, began - SLACK_S, ended + SLACK_S)
-    attempts: list[Attempt] = []
-    for one in (one for one in errors if one.agent == errors[0].agent):
-        if attempts and (one.ts or 0.0) - (attempts[-1][-1].ts or 0.0) <= SAME_ATTEMPT_S:
-            attempts[-1].append(one)
-        else:
-            attempts.append([one])
-    return attempts
+    own = (one for one in errors if one.agent == errors[0].agent)
+    return split_runs(own, lambda last, one: (one.ts or 0.0) - (last.ts or 0.0) <= SAME_ATTEMPT_S)
 
 
 def _has_value(text: str, value: str) -> bool:
