@@ -60,6 +60,13 @@ TIME_HELP = (
 )
 
 
+class TextOrJson(StrEnum):
+    """The values of `--format` for the commands that have only these two formats."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
 class ColourMode(StrEnum):
     """The values of `--color`."""
 

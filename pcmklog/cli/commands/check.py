@@ -1,21 +1,13 @@
 """`pcmklog check`: traps in the configuration, and what the loss of each node would stop."""
 
-from enum import StrEnum
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis, report_errors
-from pcmklog.cli.options import ColourMode, ReadOptions, expand_option_groups
+from pcmklog.cli.options import ColourMode, ReadOptions, TextOrJson, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
-
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog check`."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @app.command()
@@ -23,7 +15,7 @@ class OutputFormat(StrEnum):
 def check(
     bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
     *,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
+    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Check whether the cluster can survive a failure.
@@ -46,7 +38,7 @@ def check(
         with use_pager():
             write_stdout(
                 checks.render_json(answer)
-                if fmt is OutputFormat.JSON
+                if fmt is TextOrJson.JSON
                 else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
             )
         if checks.count_status(answer, "failed"):

@@ -1,23 +1,22 @@
 """`pcmklog evidence`: what changed, differs, is new and stands."""
 
 import shlex
-from enum import StrEnum
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import (
+    TIME_HELP,
+    IncidentRangeOptions,
+    NamedArgument,
+    ReadOptions,
+    TextOrJson,
+    expand_option_groups,
+)
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
-
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog evidence`."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @app.command(epilog=TIME_HELP)
@@ -35,7 +34,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     question: Annotated[
         str, typer.Option(metavar="TEXT", help="Question for the language model.", show_default=False)
     ] = "",
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
+    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
 ) -> int:
     """List changes, differences, unusual lines and settings.
@@ -66,7 +65,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             )
         named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
         with shown_in(zone):
-            if fmt is OutputFormat.JSON:
+            if fmt is TextOrJson.JSON:
                 content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
             else:
                 content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
@@ -77,9 +76,9 @@ def evidence(  # noqa: PLR0913 - one parameter an option
         return FINE
 
 
-def _check_combination(fmt: OutputFormat, question: str, *, prompt: bool, brief: bool) -> None:
+def _check_combination(fmt: TextOrJson, question: str, *, prompt: bool, brief: bool) -> None:
     if question and not prompt:
         raise PcmklogError("--question needs --prompt.")
-    if fmt is OutputFormat.JSON and (prompt or brief):
+    if fmt is TextOrJson.JSON and (prompt or brief):
         option = "--prompt" if prompt else "--brief"
         raise PcmklogError(f"{option} writes text, and cannot be used with --format json.")

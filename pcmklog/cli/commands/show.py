@@ -3,27 +3,19 @@
 import os
 import re
 from collections.abc import Sequence
-from enum import StrEnum
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_name_map
-from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, TextOrJson, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import split_moment
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.types import CONFIGURATION
 
 ARCHIVE = re.compile(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
-
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog show`."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @app.command(epilog=TIME_HELP)
@@ -42,7 +34,7 @@ def show(  # noqa: PLR0913 - one parameter an option
     diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
     at: MomentOption = None,
     incident: IncidentOption = None,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
+    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Show a cited line, a file, or the configuration.
@@ -68,7 +60,7 @@ def show(  # noqa: PLR0913 - one parameter an option
         with prepare_analysis(reading, bundles, [fmt]) as options:
             shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
         with use_pager():
-            all(map(write_stdout, (output.render_json if fmt is OutputFormat.JSON else output.render_text)(shown)))
+            all(map(write_stdout, (output.render_json if fmt is TextOrJson.JSON else output.render_text)(shown)))
         save_name_map(reading, options["redact"])
         return FINE
 

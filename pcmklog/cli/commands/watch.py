@@ -2,7 +2,6 @@
 
 import signal
 import sys
-from enum import StrEnum
 from pathlib import Path
 from time import time
 from typing import TYPE_CHECKING, Annotated
@@ -10,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, get_signal_exit_status, report_errors
-from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, DebugOption, RulesOption
+from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, DebugOption, RulesOption, TextOrJson
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import should_use_colour, write_stdout
 
@@ -21,13 +20,6 @@ if TYPE_CHECKING:
     from pcmklog.cli.watch.history import IncidentEvent
 
 
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog watch`."""
-
-    TEXT = "text"
-    JSON = "json"
-
-
 @app.command()
 def watch(  # noqa: PLR0913 - one parameter an option
     logs: Annotated[
@@ -36,11 +28,11 @@ def watch(  # noqa: PLR0913 - one parameter an option
     ] = [],  # noqa: B006 - typer copies it
     *,
     fmt: Annotated[
-        OutputFormat,
+        TextOrJson,
         typer.Option(
             "--format", "-f", metavar="FORMAT", help="text, or json (one object per line).", show_default=False
         ),
-    ] = OutputFormat.TEXT,
+    ] = TextOrJson.TEXT,
     command: Annotated[
         str | None, typer.Option("--exec", metavar="COMMAND", help="Run COMMAND for each report, passing it as JSON.")
     ] = None,
@@ -111,7 +103,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
 class _ConsoleReporter:
     """Writes incidents to standard output, gives them to the user's command, and all else to standard error."""
 
-    def __init__(self, fmt: OutputFormat, command: str | None, color: ColourMode, *, quiet: bool) -> None:
+    def __init__(self, fmt: TextOrJson, command: str | None, color: ColourMode, *, quiet: bool) -> None:
         from pcmklog.cli.watch.notify import NotifyCommand
 
         self._fmt = fmt
@@ -131,7 +123,7 @@ class _ConsoleReporter:
         from pcmklog.cli.watch.notify import format_json, format_text
 
         read = write_stdout(
-            format_json(event) if self._fmt is OutputFormat.JSON else format_text(event, colour=self._colour)
+            format_json(event) if self._fmt is TextOrJson.JSON else format_text(event, colour=self._colour)
         )
         if self._command:
             self._command(event)

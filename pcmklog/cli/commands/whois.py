@@ -1,23 +1,15 @@
 """`pcmklog whois`: everything about one name."""
 
-from enum import StrEnum
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import IncidentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import IncidentOption, ReadOptions, TextOrJson, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
-
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog whois`."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @app.command()
@@ -29,7 +21,7 @@ def whois(
     ],
     *,
     incident: IncidentOption = None,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
+    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Show details of a node, resource, process or finding.
@@ -58,7 +50,7 @@ def whois(
         with use_pager():
             write_stdout(
                 profiles.render_json(known)
-                if fmt is OutputFormat.JSON
+                if fmt is TextOrJson.JSON
                 else profiles.render_text(known, get_terminal_width(100))
             )
         return FINE

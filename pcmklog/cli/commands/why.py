@@ -1,27 +1,27 @@
 """`pcmklog why`: why a resource is stopped, moved or restarted, and why a node was fenced."""
 
 import re
-from enum import StrEnum
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import TIME_HELP, ColourMode, IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import (
+    TIME_HELP,
+    ColourMode,
+    IncidentOption,
+    MomentOption,
+    ReadOptions,
+    TextOrJson,
+    expand_option_groups,
+)
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import choose_moment
 
 FILLERS = NOUNS | {"is", "was", "not", "stopped", "down", "running", "promoted", "moved", "restarted", "fenced"}
-
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog why`."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @app.command(epilog=TIME_HELP)
@@ -34,7 +34,7 @@ def why(
     *,
     at: MomentOption = None,
     incident: IncidentOption = None,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
+    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Explain why a resource stopped or a node was fenced.
@@ -60,7 +60,7 @@ def why(
         with use_pager():
             write_stdout(
                 render_json(answer)
-                if fmt is OutputFormat.JSON
+                if fmt is TextOrJson.JSON
                 else render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
             )
         return FINE
