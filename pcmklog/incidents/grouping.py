@@ -36,7 +36,7 @@ from pcmklog.state.disruptions import RELAPSE_S, Disruptions, Harm, Recovery, fi
 from pcmklog.state.fact import Fact
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.dependent_stops import map_colocation_stops
 from pcmklog.state.resources.occupancy import find_second_copies
@@ -155,7 +155,7 @@ def _load_ties(store: Store) -> Ties:
     from pcmklog.incidents.unrelated import FENCING  # noqa: PLC0415 - only for two faults at one time
     from pcmklog.state.placement.needs import map_tied  # noqa: PLC0415 - only for two faults at one time
 
-    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    cib = load_latest_cib(store)
     if cib is None:
         return {}
     devices = {name for name, one in cib.resources.items() if one.is_fence_device}

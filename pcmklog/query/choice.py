@@ -10,7 +10,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident, get_wanted_incident
 from pcmklog.query.timeline import resolve_time_range
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.timeline import Wanted
 from pcmklog.words import list_first, natural
 
@@ -37,7 +37,7 @@ def _find_resources(done: Examined, service: str) -> frozenset[str]:
     pairs = {(name, name) for one in done.findings for name in map(strip_instance, one.resources)}
     for store in [part.store for part in done.parts] or [done.store]:
         pairs |= {(name, row.resource) for row in store.table("service") for name in (row.resource, row.parent) if name}
-        if (newest := find_input(store)) and (cib := load_cib(store, newest.source)):
+        if cib := load_latest_cib(store):
             pairs |= {(name, unit) for name in cib.resources for unit in cib.units(name)}
     if own := {resource for name, resource in pairs if name == service}:
         return frozenset({service, *own})

@@ -11,7 +11,7 @@ from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.commands.effects import ON_MOUNTS, list_commands, list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import TOOLS, changes_cluster
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store, once
 
@@ -41,8 +41,7 @@ class ClusterNames:
         self._words = {*CLUSTER_WORDS, *(service.resource.lower() for service in store.table("service"))}
         self._words |= {unit.lower().removesuffix(".service") for units in map_units(store).values() for unit in units}
         self._paths: set[str] = set()
-        newest = find_input(store)
-        cib = load_cib(store, newest.source) if newest else None
+        cib = load_latest_cib(store)
         for resource in cib.resources.values() if cib else ():
             software = find_software(resource.agent_type.removesuffix(".service"))
             self._words.add(resource.id.lower())

@@ -16,7 +16,7 @@ from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.trace import Recorder, get_recorder
 from pcmklog.model import Finding, Line
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -52,8 +52,7 @@ class Case:
 
     def load_cib(self, at: float | None = None) -> Cib | None:
         """Return the CIB that was in force at a time, or else the newest."""
-        chosen = (None if at is None else find_input(self.store, at)) or find_input(self.store)
-        return load_cib(self.store, chosen.source) if chosen else None
+        return load_latest_cib(self.store, at)
 
 
 @dataclass(frozen=True, eq=False)

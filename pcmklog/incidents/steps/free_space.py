@@ -5,7 +5,7 @@ from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.next_step import prefix_step
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 
 SHOW_FREE_SPACE = "show-free-space"
@@ -22,7 +22,6 @@ def protect_database_files(store: Store, step: AdviceStep, remedy: Remedy, failu
 
 
 def _join_configured_warnings(store: Store) -> str:
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     warnings = (resource.software.full_disk for resource in cib.resources.values()) if cib else ()
     return " ".join(dict.fromkeys(filter(None, warnings)))

@@ -19,7 +19,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.fencing.requests import list_spared_nodes, read_fencings
-from pcmklog.state.placement.history import find_input, load_cib, load_placement
+from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Row, Store, once
 from pcmklog.words import listing
@@ -81,8 +81,7 @@ def _is_doubled(report: IncidentReport, state: ServiceEndState) -> bool:
 
 def _choose_copy_checks(store: Store, services: Sequence[str]) -> list[str]:
     """Return the catalogue entries for the kinds of resources in some services; all entries if these are unknown."""
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     members = [cib.resources[name] for service in services for name in cib.units(service)] if cib else []
     entries = {SECOND_COPY_BY_KIND.get(member.software.provides, "second-process") for member in members}
     return [entry for entry in ("second-process", "second-mount", "second-address") if entry in entries or not members]
@@ -117,8 +116,7 @@ def list_doubled_data(store: Store, report: IncidentReport) -> Iterator[Harm]:
         failed = (fault.at for fault in faults if fault.at and name in fault.resources)
         if any(abs(at - (event.ts or inf)) <= SLACK_S for at in failed):
             doubled.append(name)
-    newest = find_input(store) if doubled else None
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store) if doubled else None
     for name in dict.fromkeys(map(strip_instance, doubled)):
         resource = cib.resources.get(name) if cib else None
         if resource is None or resource.software.provides not in WITHOUT_DATA:

@@ -17,7 +17,7 @@ from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
@@ -117,7 +117,7 @@ def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
     finding, values = subject.finding, {"resource": name}
     if not subject.software.has_own_log or has_service_log(store, subject):
         return None
-    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    cib = load_latest_cib(store)
     values["logs"] = " or ".join(list_service_logs(subject.software, cib.resources.get(name) if cib else None))
     if not (values["logs"] or is_excerpt(store)):
         return None

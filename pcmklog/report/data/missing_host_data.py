@@ -23,7 +23,7 @@ from pcmklog.state.host.boots.machine_history import read_journal_boots
 from pcmklog.state.host.collected.accounts import read_account_ids
 from pcmklog.state.host.collected.collection import map_collectors, map_omissions
 from pcmklog.state.host.measurements.counters import SYSTEM_LOGS
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.questions.answers import CommandRequest
 from pcmklog.state.resources.restarts import reports_fatal_error
 from pcmklog.state.resources.tables import list_runs
@@ -80,8 +80,7 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
     """Ask for what compares a service that failed with the same one on a node where it ran."""
     if any(lacks_logs(store, row.name) for row in store.table("node")):  # these are asked for first
         return
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     resource = cib.resources.get(strip_instance(fault.resources[0])) if cib else None
     if resource is None or not has_configuration(resource):
         return

@@ -37,7 +37,7 @@ from pcmklog.state.config.properties import REACTION_S, prove_fencing_disabled, 
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.nodes.departures import judge_losses
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing
@@ -217,7 +217,7 @@ def _has_device(store: Store) -> bool:
     """Return whether a device is known, and the newest CIB does not show that all were removed."""
     if _find_first_device(store) is None:
         return False
-    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    cib = load_latest_cib(store)
     return cib is None or store.has("sbd.started") or any(rsc.is_fence_device for rsc in cib.resources.values())
 
 

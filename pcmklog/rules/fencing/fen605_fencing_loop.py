@@ -33,7 +33,7 @@ from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.fencing.races import list_randomly_delayed
 from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -100,8 +100,7 @@ def _find_own_device(store: Store, node: str, peer: str) -> str | None:
     """Return the only device that fences a node, if the newest CIB shows that it does not fence the peer too."""
     from pcmklog.rules.checks.fence_devices import map_fence_targets  # noqa: PLC0415 - only a bundle with a CIB needs it
 
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     targets = map_fence_targets(cib) if cib else {}
     devices = [name for name, nodes in targets.items() if nodes is None or node in nodes]
     is_own = len(devices) == 1 and peer not in (targets[devices[0]] or {peer})

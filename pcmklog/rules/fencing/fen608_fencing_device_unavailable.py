@@ -45,7 +45,7 @@ from pcmklog.rules.known.matching import Proof
 from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors, strip_log_prefix
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.standing import measure_extent
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
@@ -241,8 +241,7 @@ def _is_sbd_unused(store: Store, node: str) -> bool:
 
     `have-watchdog=false` alone proves nothing: the DC also writes that when its sbd has failed.
     """
-    used = find_input(store)
-    if (cib := load_cib(store, used.source) if used else None) is None or cib.properties.flag("have-watchdog"):
+    if (cib := load_latest_cib(store)) is None or cib.properties.flag("have-watchdog"):
         return False
     kinds = {one.kind for one in read_devices(cib).values() if not one.unused_because}
     has_disk = any(row.value for row in store.settings("pacemaker.env", "SBD_DEVICE"))

@@ -3,7 +3,7 @@
 from collections import defaultdict
 
 from pcmklog.state.config.updates import list_updates
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
 
 
@@ -14,8 +14,7 @@ def map_pair_names(store: Store) -> dict[str, set[str]]:
     for edit in (inner for update in list_updates(store) for outer in update.edits for inner in (outer, *outer.inside)):
         if edit.tag == "nvpair" and "name" in edit.values:
             names[edit.id].add(edit.values["name"])
-    newest = find_input(store)
-    if cib := newest and load_cib(store, newest.source):
+    if cib := load_latest_cib(store):
         for element in (element for element in cib.elements.values() if element.tag == "nvpair"):
             names[element.get("id")].add(element.get("name"))
     return dict(names)

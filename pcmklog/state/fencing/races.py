@@ -4,7 +4,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.onset import read_timeout
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
 
 CROSSING_S = 30.0  # between two requests that can both be carried out
@@ -48,7 +48,6 @@ def _index_delays(store: Store) -> TimeIndex:
 
 def list_randomly_delayed(store: Store) -> list[str]:
     """Return the fence devices that have `pcmk_delay_max` in the newest CIB."""
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     devices = (resource for resource in cib.resources.values() if resource.is_fence_device) if cib else ()
     return [device.id for device in devices if device.parameters.seconds("pcmk_delay_max")]

@@ -175,6 +175,12 @@ def load_cib(store: Store, source: int) -> Cib | None:
     return placement.cib if placement else None
 
 
+def load_latest_cib(store: Store, at: float | None = None) -> Cib | None:
+    """Return the CIB that was in force at a time, or else the newest; None if there is none, or its XML is broken."""
+    chosen = find_input(store, at) or find_input(store)
+    return load_cib(store, chosen.source) if chosen else None
+
+
 @once
 def _make_loader(store: Store) -> Callable[[int, float | None], Placement | str]:
     return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.sources}))

@@ -11,7 +11,7 @@ from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import list_lapses
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.placement.history import find_input, load_cib, load_placement
+from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
 from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import SETTLING_S, list_behind, list_lags
@@ -123,7 +123,7 @@ def _fill(software: Software, resource: Resource | None) -> dict[str, str]:
 
 def _list_promotable(store: Store) -> Iterator[tuple[str, Software]]:
     """Yield the resources with one primary; without a CIB, all that the logs or status output show in a role."""
-    if (newest := find_input(store)) and load_cib(store, newest.source):
+    if load_latest_cib(store):
         yield from ((name, resource.software) for name, resource in index_databases(store).items())
         return
     names = [name for name, row in index_services(store).items() if row.form == "promotable"]

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 @once
 def index_databases(store: Store) -> Mapping[str, Resource]:
     """Return them by name, as the newest CIB has them."""
-    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    cib = load_latest_cib(store)
     resources = cib.resources.values() if cib else ()
     promotable = (one for one in resources if one.kind == "primitive" and one.is_promotable)
     return {one.id: one for one in promotable if one.meta.number("promoted-max", 1) == 1}

@@ -12,7 +12,7 @@ from pcmklog.parsers.cib.values import PROMOTED, STARTED, STOPPED, UNPROMOTED, p
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.values import SECTIONS
-from pcmklog.state.placement.history import Input, find_input, load_cib, load_placement
+from pcmklog.state.placement.history import Input, find_input, load_latest_cib, load_placement
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.tables import Outage
@@ -90,17 +90,12 @@ def find_cluster_stops(store: Store) -> list[ClusterStop]:
 
 def find_set_id(store: Store, setting: ClusterSetting) -> str:
     """Return the id of the set of resource defaults that holds a setting; empty if it is not known."""
-    if cib := _load_newest_cib(store):
+    if cib := load_latest_cib(store):
         for block in cib.root.find_all("configuration", DEFAULTS, "meta_attributes"):
             if any(pair.id == setting.element_id for pair in block.children):
                 return block.id
     edits = (part for update in list_updates(store) for edit in update.edits for part in (edit, *edit.inside))
     return next((dict(edit.steps).get("meta_attributes", "") for edit in edits if edit.id == setting.element_id), "")
-
-
-def _load_newest_cib(store: Store) -> Cib | None:
-    newest = find_input(store)
-    return load_cib(store, newest.source) if newest else None
 
 
 def _list_open_stops(store: Store) -> list[Outage]:
@@ -126,7 +121,7 @@ def _list_idle_services(store: Store) -> list[str]:
 
 def _find_setting(store: Store, switch: Switch) -> ClusterSetting | None:
     """Return the setting of a switch if it is on at the end of the logs."""
-    newest, cib = find_input(store), _load_newest_cib(store)
+    newest, cib = find_input(store), load_latest_cib(store)
     logged: ClusterSetting | None = None
     is_log_newer = False
     for change in read_changes(store):
@@ -168,7 +163,7 @@ def _match_outages(store: Store, setting: ClusterSetting, outages: Sequence[Outa
         return None
     began = min(row.began for row in rows)
     is_prompt = setting.changed is not None and began - setting.changed <= REACTION_S
-    needs_prompt_stop = setting.switch.is_often_design or _load_newest_cib(store) is None
+    needs_prompt_stop = setting.switch.is_often_design or load_latest_cib(store) is None
     if needs_prompt_stop and not is_prompt:
         return None
     return ClusterStop(setting, tuple(row.resource for row in rows), began, tuple(rows))
@@ -190,7 +185,7 @@ def _list_exempt(store: Store, setting: ClusterSetting) -> set[str]:
     roles: dict[str, str | None] = {}
     for change in read_changes(store):
         roles |= {value.owner: value.new for value in change.values if (value.kind, value.name) == OWN_ROLE}
-    if cib := _load_newest_cib(store):
+    if cib := load_latest_cib(store):
         for resource in cib.resources.values():
             if (role := resource.meta.get("target-role")) and role.owner != DEFAULTS:
                 roles.setdefault(resource.id, role.value)

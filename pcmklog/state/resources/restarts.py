@@ -19,7 +19,7 @@ from pcmklog.state.host.boots.unit_lines import COMM_LENGTH, SHARED_PROGRAMS
 from pcmklog.state.host.boots.unit_survey import list_unit_programs, read_unit_settings
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.last_words import SHUTDOWN, STARTUP, list_programs
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths, index_unit_steps, map_units
@@ -104,8 +104,7 @@ def _list_names(store: Store, resource: str) -> set[str]:
 
 
 def _find_resource(store: Store, name: str) -> Resource | None:
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     return cib.resources.get(name) if cib else None
 
 

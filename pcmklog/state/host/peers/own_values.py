@@ -16,7 +16,7 @@ from pcmklog.state.config.config_files import is_address
 from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.membership.members import map_member_names
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
 
 Kind = Literal["address", "name", "device", "id"]
@@ -133,8 +133,7 @@ def _read_identity(store: Store, node: str) -> Identity:
 
 
 def _list_floating_addresses(store: Store) -> frozenset[str]:
-    newest = find_input(store)
-    cib = load_cib(store, newest.source) if newest else None
+    cib = load_latest_cib(store)
     parameters = [resource.parameters for resource in cib.resources.values()] if cib else []
     return frozenset(values.text(name) for values in parameters for name in ("ip", "ipv6addr") if name in values)
 
