@@ -23,6 +23,7 @@ from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write, fingerprints, layout, views
 from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
 from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_original, split_into_pages
+from pcmklog.database.rows import group_rows
 from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
 from pcmklog.database.tuning import NO_READ_AHEAD
@@ -447,9 +448,8 @@ def _copy_raw(store: Store, tables: Mapping[str, Relation]) -> None:
 def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> None:
     """Give the bundle its members again, from the saved raw text; of binary files only the names are left."""
     sources = store.rows(f"{tables['source'].select} order by id")
-    chunks: dict[int, list[Row]] = {}
-    for row in store.rows(f"select source, place, size from {KEPT}.chunk order by source, first_line"):
-        chunks.setdefault(row.source, []).append(row)
+    chunk_rows = store.rows(f"select source, place, size from {KEPT}.chunk order by source, first_line")
+    chunks: dict[int, list[Row]] = group_rows(chunk_rows, "source")
     # The reader judges the formats anew; `restore_file_details` drops the other notes that it repeats.
     notes = f"select code, path, text from {KEPT}.note where code <> 'LOG004'"
     bundle.notes = [Note(*row) for row in store.rows(notes)]

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import read_changes
@@ -140,9 +141,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
     reasons, steps = _Rows(store.rows(REASONS, since, until)), _Rows(store.rows(STEPS, since, until))
     outcomes = _Outcomes(store, numbered, Results(store, since, until))
     by_hand = [change for change in read_changes(store) if change.by_hand]
-    by_node: dict[str, list[Transition]] = {}
-    for one in numbered:
-        by_node.setdefault(one.scheduler, []).append(one)
+    by_node: dict[str, list[Transition]] = group_rows(numbered, "scheduler")
     times = sorted(one.ts for known in by_node.values() for one in known)
     found = []
     for node, known in by_node.items():

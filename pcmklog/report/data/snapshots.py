@@ -1,5 +1,6 @@
 """The keys `snapshots` and `hana_secondaries`: what each status command in the bundle printed, and what that shows."""
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Section
 from pcmklog.state.hana.barriers import list_ready_secondaries
 from pcmklog.store import Row, Store
@@ -15,9 +16,8 @@ def list_snapshots(store: Store) -> list[Section]:
     """Return an entry for each run of a status command, in chronological order on the cluster's clock."""
     if not store.has("snapshot"):
         return []
-    facts: dict[int, list[Row]] = {}
-    for row in store.rows("select * from snapshot_fact order by snapshot, line, name, node"):
-        facts.setdefault(row.snapshot, []).append(row)
+    fact_rows = store.rows("select * from snapshot_fact order by snapshot, line, name, node")
+    facts: dict[int, list[Row]] = group_rows(fact_rows, "snapshot")
     return [_snapshot(row, facts.get(row.id, [])) for row in store.rows(SNAPSHOTS)]
 
 

@@ -101,9 +101,7 @@ def name_condition(claim: ServiceDown, *, is_plural: bool = False) -> str:
 
 
 def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
-    by_service: dict[tuple[str, str], list[ServiceDown]] = {}
-    for claim in case.main_outages:
-        by_service.setdefault((claim.outage.resource, claim.outage.role), []).append(claim)
+    by_service = group_rows(case.main_outages, "outage.resource", "outage.role")
     repeated = [claims for claims in by_service.values() if claims[1:] and not claims[0].outage.is_partial]
     single = [claim for claims in by_service.values() if claims not in repeated for claim in claims]
     groups = [*((claims, True) for claims in repeated), *((claims, False) for claims in _join_simultaneous(single))]

@@ -30,7 +30,7 @@ from ipaddress import ip_address
 from math import inf
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, coalesce, get_first_field
+from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import SAYS_WHY, Finding, Line
@@ -83,9 +83,7 @@ CAPITALS = "No service is affected. Pacemaker recommends node names in lower cas
 @rule("CFG702", "nodename-mismatch", "error", reads=("corosync.started", "pacemakerd.invoked", "cman.started"))
 def nodename_mismatch(store: Store) -> Iterator[Finding]:
     """Report node names, ids and addresses that do not match the host, from the daemons' messages and the files."""
-    said: dict[str | None, list[Row]] = {}
-    for row in store.rows(SAID):
-        said.setdefault(row.node, []).append(row)
+    said: dict[str | None, list[Row]] = group_rows(store.rows(SAID), "node")
     for node, rows in said.items():
         yield Finding(
             node,

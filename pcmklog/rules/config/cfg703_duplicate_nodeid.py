@@ -21,6 +21,7 @@ Corosync and Pacemaker identify a node by its id.
 
 from collections.abc import Iterator
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import SharedId, find_shared_ids
@@ -74,10 +75,7 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
     shared = find_shared_ids(store)
     yield from (_ran(store, pair) for pair in shared)
     nodes = {pair.later.node for pair in shared}
-    said: dict[str | None, list[Row]] = {}
-    for row in store.rows(SAID):
-        said.setdefault(row.node, []).append(row)
-    for node, rows in said.items():
+    for node, rows in group_rows(store.rows(SAID), "node").items():
         if node not in nodes and (renamed := _find_two_names(store, rows)):
             yield renamed
         elif node not in nodes:

@@ -121,9 +121,7 @@ def config_differs(store: Store) -> Iterator[Finding]:
 
 def _said(store: Store) -> Iterator[Finding]:
     """Where the files are not there, or are equal by now: what the daemons say of their peers' files."""
-    kept: dict[str, list[Row]] = {}
-    for row in store.rows(SAID):
-        kept.setdefault(row.node, []).append(row)
+    kept: dict[str, list[Row]] = group_rows(store.rows(SAID), "node")
     for node, rows in kept.items():
         yield Finding(
             node,

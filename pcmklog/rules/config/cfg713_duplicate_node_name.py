@@ -21,6 +21,7 @@ releases shut down instead.
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -79,10 +80,7 @@ def duplicate_node_name(store: Store) -> Iterator[Finding]:
 
 
 def _said(store: Store) -> Iterator[tuple[Finding, str]]:
-    names: dict[str, list[Row]] = {}
-    for row in store.rows(SAID):
-        names.setdefault(row.name, []).append(row)
-    for name, rows in names.items():
+    for name, rows in group_rows(store.rows(SAID), "name").items():
         nodes = tuple(config_files.drop_empty_and_repeated(row.node for row in rows))
         finding = Finding(
             name,

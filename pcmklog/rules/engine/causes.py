@@ -15,6 +15,7 @@ from itertools import product
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.database.rows import group_rows
 from pcmklog.model import GRAVE, SAYS_WHY, SEVERITIES, Finding, Link
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.identities import BASES, BY_TIME, SHORT_LIVED, find_shared_kinds, list_identities
@@ -365,9 +366,7 @@ class _Linker:
     """Finds the cause of one finding after the other, so that none becomes the cause of its own ancestor."""
 
     def __init__(self, findings: Sequence[Finding]) -> None:
-        grouped: dict[str, list[Finding]] = defaultdict(list)
-        for finding in findings:
-            grouped[finding.code].append(finding)
+        grouped: dict[str, list[Finding]] = group_rows(findings, "code")
         self._by_code = {code: _Dated(found) for code, found in grouped.items()}
         self._identities = {finding.id: list_identities(finding) for finding in findings}
         self._parents: dict[str, str] = {}

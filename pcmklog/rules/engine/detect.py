@@ -12,6 +12,7 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.database.rows import group_rows
 from pcmklog.detectors.status import status_facts
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import Event, Finding, Line, Note
@@ -167,9 +168,7 @@ class _Run:
 
     def limit(self) -> list[Finding]:
         """Return the accepted findings, with one summary in place of those beyond the limit."""
-        by_code: dict[str, list[Candidate]] = {}
-        for candidate in self.accepted.candidates:
-            by_code.setdefault(candidate.finding.code, []).append(candidate)
+        by_code: dict[str, list[Candidate]] = group_rows(self.accepted.candidates, "finding.code")
         detail = f"only the latest {MAX_OF_RULE:,} of the rule, and {MAX_LISTED} of each node and resource, are listed"
         findings: list[Finding] = []
         for candidates in by_code.values():

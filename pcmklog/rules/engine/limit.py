@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import replace
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Finding
 from pcmklog.words import clock, day, list_first
 
@@ -28,9 +29,7 @@ def limit_findings(findings: Sequence[Finding]) -> tuple[list[Finding], list[Fin
     The latest ones are kept, and the latest of each node and resource (or daemon).  One more finding a node counts the
     older ones.
     """
-    by_node: dict[str | None, list[Finding]] = {}
-    for finding in findings:
-        by_node.setdefault(finding.node, []).append(finding)
+    by_node: dict[str | None, list[Finding]] = group_rows(findings, "node")
     recent = {*map(id, _sort_by_time(findings)[-MAX_OF_RULE:])}
     reported: list[Finding] = []
     left_out: list[Finding] = []

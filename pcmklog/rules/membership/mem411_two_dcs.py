@@ -17,7 +17,6 @@ Resources may be started twice, and one node may fence the other, because two sc
 """
 
 from bisect import bisect_left
-from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from itertools import islice
 from operator import attrgetter
@@ -85,9 +84,7 @@ def _overlapping(reigns: list[Reign]) -> Iterator[tuple[Reign, Reign]]:
 def _reigns(store: Store) -> Iterator[Reign]:
     """From the takeover to the release or the end of the controller: the event, the end, and the words in between."""
     current: dict[str, tuple[Event, list[int]]] = {}
-    ends: dict[str, list[Row]] = defaultdict(list)
-    for row in store.rows(ENDS):
-        ends[row.node].append(row)
+    ends: dict[str, list[Row]] = group_rows(store.rows(ENDS), "node")
     for event in store.events("dc.taken", "dc.released", "dc.set", "dc.conflict"):
         if event.node is None or event.ts is None:
             continue

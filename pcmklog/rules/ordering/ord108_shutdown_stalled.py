@@ -26,13 +26,13 @@ killed now, it must be fenced first.
 """
 
 from bisect import bisect_left, bisect_right
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import group_rows
 from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.model import EFFECT_AT, IS_OVER, Finding
@@ -113,9 +113,7 @@ STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
 )
 def shutdown_stalled(store: Store) -> Iterator[Finding]:
     """Report shutdowns that hung, were forced or did not end."""
-    told: dict[str, list[Row]] = defaultdict(list)
-    for sign in store.rows(SIGNS):
-        told[sign.node].append(sign)
+    told: dict[str, list[Row]] = group_rows(store.rows(SIGNS), "node")
     reported: set[int] = set()
     for stop in store.rows(STOPS):
         until = stop.over if stop.over is not None else stop.log_end

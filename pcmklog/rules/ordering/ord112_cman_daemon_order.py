@@ -20,6 +20,7 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Query, Row, Store
@@ -84,10 +85,10 @@ def cman_daemon_order(store: Store) -> Iterator[Finding]:
 
 
 def _early(store: Store) -> Iterator[Finding]:
-    refusals = _by_node(store.rows(REFUSED, list(DAEMONS)))
+    refusals = group_rows(store.rows(REFUSED, list(DAEMONS)), "node")
     starts = store.rows(EARLY, SLACK, SLACK)
     faulty = [row for row in starts if row.cman is None or _failed_before_quorum(row, refusals.get(row.node, []))]
-    for node, rows in _by_node(faulty).items():
+    for node, rows in group_rows(faulty, "node").items():
         first = rows[0]
         if first.cman is None:
             why = "before CMAN was started"
@@ -113,7 +114,7 @@ def _failed_before_quorum(start: Row, refusals: list[Row]) -> bool:
 
 
 def _refused(store: Store) -> Iterator[Finding]:
-    for node, rows in _by_node(store.rows(REFUSED, list(DAEMONS))).items():
+    for node, rows in group_rows(store.rows(REFUSED, list(DAEMONS)), "node").items():
         first, last = rows[0], rows[-1]
         yield Finding(
             node,
@@ -127,7 +128,7 @@ def _refused(store: Store) -> Iterator[Finding]:
 
 
 def _left(store: Store) -> Iterator[Finding]:
-    for node, rows in _by_node(store.rows(LEFT, SLACK, list(DAEMONS))).items():
+    for node, rows in group_rows(store.rows(LEFT, SLACK, list(DAEMONS)), "node").items():
         first = rows[0]
         yield Finding(
             node,
@@ -138,10 +139,3 @@ def _left(store: Store) -> Iterator[Finding]:
             evidence=tuple(dict.fromkeys((*(row.id for row in rows), first.stopping_event))),
             variant="stopped-first",
         )
-
-
-def _by_node(rows: list[Row]) -> dict[str, list[Row]]:
-    groups: dict[str, list[Row]] = {}
-    for row in rows:
-        groups.setdefault(row.node, []).append(row)
-    return groups

@@ -21,7 +21,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.database.near import index_by_time
-from pcmklog.database.rows import coalesce, make_row
+from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.daemons import get_family
@@ -62,9 +62,8 @@ def quorum_lost(store: Store) -> Iterator[Finding]:
     stops = PlannedStops(store, map_node_ids(store))
     missed = {(loss.observer, round(loss.ts)) for loss in list_unexpected_losses(store)}
     under = [*_under_pacemaker(store)]
-    per_node: dict[str | None, list[Event]] = {}
-    for event in store.events("quorum.gained", "quorum.lost", "quorum.retained", "quorum.still_lost", *STARTS):
-        per_node.setdefault(event.node, []).append(event)
+    changes = store.events("quorum.gained", "quorum.lost", "quorum.retained", "quorum.still_lost", *STARTS)
+    per_node: dict[str | None, list[Event]] = group_rows(changes, "node")
     for node, events in per_node.items():
         for lost, back in _episodes(events):
             at = lost[0].ts or 0.0

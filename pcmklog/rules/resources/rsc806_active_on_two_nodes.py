@@ -28,6 +28,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -127,10 +128,7 @@ def _blame_outside_start(store: Store, finding: Finding) -> Finding:
 def _probes(store: Store, groups: list[list[Row]]) -> dict[int, list[Row]]:
     """What each of the groups was found by."""
     asked = [(n, group[0].ts, group[-1].ts) for n, group in enumerate(groups) if group[0].ts is not None]
-    found: dict[int, list[Row]] = {}
-    for row in store.rows(FOUND, *map(list, zip(*asked, strict=True))) if asked else ():
-        found.setdefault(row.n, []).append(row)
-    return found
+    return group_rows(store.rows(FOUND, *map(list, zip(*asked, strict=True))) if asked else (), "n")
 
 
 def _proved(store: Store, told: list[tuple[float, float]]) -> Iterator[Finding]:

@@ -6,6 +6,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
@@ -133,10 +134,7 @@ def _is_of_teardown(event: Event, phases: TimeIndex) -> bool:
 
 @once
 def _read_configured(store: Store) -> Mapping[str | None, list[Event]]:
-    found = defaultdict(list)
-    for event in _read_in_order(store, *CONFIGURED):
-        found[event.node].append(event)
-    return found
+    return group_rows(_read_in_order(store, *CONFIGURED), "node")
 
 
 class LinkChange(NamedTuple):

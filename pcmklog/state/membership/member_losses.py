@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.rows import make_row
+from pcmklog.database.rows import group_rows, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.membership.heartbeat import find_ping_nodes
@@ -239,9 +239,7 @@ def _find_end(store: Store, loss: MemberLoss) -> float:
 def _group_mutual_losses(store: Store, found: list[MemberLoss]) -> list[list[MemberLoss]]:
     """Group by partition the losses that are mutual, both sides having run apart for a while."""
     lasting = sorted((loss for loss in found if loss.back > loss.ts), key=_get_time)
-    seen: dict[tuple[str, str], list[MemberLoss]] = defaultdict(list)
-    for loss in lasting:
-        seen[loss.observer, loss.peer].append(loss)
+    seen: dict[tuple[str, str], list[MemberLoss]] = group_rows(lasting, "observer", "peer")
     groups: list[list[MemberLoss]] = []
     for loss in lasting:
         mutual = any(

@@ -12,6 +12,7 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.replication.config import read_resources
 from pcmklog.state.replication.gaps import RESOLVED, SAME_CHANGE_S, SPLIT, Gap, list_gaps, list_members
@@ -82,9 +83,7 @@ class Divergence(NamedTuple):
 @once
 def list_divergences(store: Store) -> list[Divergence]:
     """Return the first stale promotion of each time without replication."""
-    copies: dict[tuple[str, str], list[Gap]] = {}
-    for gap in list_gaps(store):
-        copies.setdefault((gap.node, gap.first.resource), []).append(gap)
+    copies: dict[tuple[str, str], list[Gap]] = group_rows(list_gaps(store), "node", "first.resource")
     candidates: list[Divergence] = []
     for (node, resource), gaps in copies.items():
         for gap in (gap for gap in gaps if gap.primary_since is not None):

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.replication.config import read_resources
 from pcmklog.state.replication.lines import DrbdLine, read_lines
@@ -91,9 +92,7 @@ class Gap:
 @once
 def list_gaps(store: Store) -> list[Gap]:
     """Return the gaps of all nodes and resources, in order of time."""
-    copies: dict[tuple[str, str], list[DrbdLine]] = {}
-    for line in read_lines(store):
-        copies.setdefault((line.node, line.resource), []).append(line)
+    copies: dict[tuple[str, str], list[DrbdLine]] = group_rows(read_lines(store), "node", "resource")
     gaps: list[Gap] = []
     for (node, resource), lines in copies.items():
         boots = [row.ts for row in store.table("boot") if row.node == node]

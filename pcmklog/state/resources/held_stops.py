@@ -3,6 +3,7 @@
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.episodes import list_fencing_episodes
@@ -68,7 +69,4 @@ def is_fenced(store: Store, node: str | None, since: float, until: float) -> boo
 
 @once
 def _index_stops(store: Store) -> dict[str, list[ResourceOperation]]:
-    by_node: dict[str, list[ResourceOperation]] = {}
-    for row in select_operations(store, "task = 'stop'"):
-        by_node.setdefault(row.node, []).append(row)
-    return by_node
+    return group_rows(select_operations(store, "task = 'stop'"), "node")

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.trouble_words import ERROR_WORDS
@@ -139,9 +140,7 @@ def find_reasons(store: Store, failures: Sequence[tuple[float, str, str, str]]) 
         return []
     ts, node, rsc, task = (list(column) for column in zip(*failures, strict=True))
     rows = store.rows(NEARBY_LINES, [*range(len(failures))], ts, node, rsc, task)
-    found: dict[int, list[Row]] = {}
-    for row in rows:
-        found.setdefault(row.n, []).append(row)
+    found: dict[int, list[Row]] = group_rows(rows, "n")
     units = (
         _find_unit_reasons(store, failures)
         | _find_device_reasons(store, failures)

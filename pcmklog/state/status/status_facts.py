@@ -3,6 +3,7 @@
 import re
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.store import Query, Store, once
 
@@ -75,10 +76,7 @@ def list_status_facts(store: Store) -> list[Stated]:
 
 def group_by_snapshot(store: Store) -> list[list[Stated]]:
     """Return the facts of status output, in one list for each run of a command."""
-    groups: dict[int, list[Stated]] = {}
-    for fact in list_status_facts(store):
-        groups.setdefault(fact.snapshot, []).append(fact)
-    return list(groups.values())
+    return list(group_rows(list_status_facts(store), "snapshot").values())
 
 
 def has_dated_logs(store: Store) -> bool:

@@ -19,6 +19,7 @@ from math import sqrt
 from statistics import median
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.store import Query, Row, Store
 
 PROVING_EVENTS = """
@@ -210,9 +211,7 @@ def _list_outer_nodes(rows: Sequence[Row]) -> set[str]:
 
 def _pair_nodes(rows: Iterable[Row], apart: Collection[str] = ()) -> SyncPoints:
     """Return the sync points of each two nodes, but for those that are both kept `apart`."""
-    seen: dict[str, list[Row]] = defaultdict(list)
-    for row in rows:
-        seen[row.occasion].append(row)
+    seen: dict[str, list[Row]] = group_rows(rows, "occasion")
     pairs: SyncPoints = defaultdict(list)
     for occasion in seen.values():
         middle = [row for row in occasion if row.node not in apart]

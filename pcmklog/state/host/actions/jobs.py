@@ -76,17 +76,10 @@ def _read_cron_runs(store: Store, since: float, until: float) -> Iterator[JobRun
 def _read_unit_runs(store: Store, since: float, until: float) -> Iterator[JobRun]:
     changes = read_unit_changes(store, None, since, until)
     resources = {unit for units in map_units(store).values() for unit in units} if changes else set()
-    for (node, name), own in _group_by_unit(changes).items():
+    for (node, name), own in group_rows(changes, "node", "name").items():
         if name not in resources:
             has_booted = _index_boots(store).has(node, since, until)
             yield from list_unit_runs(own, _list_timed_units(store), has_booted=has_booted)
-
-
-def _group_by_unit(changes: Sequence[UnitChange]) -> dict[tuple[str, str], list[UnitChange]]:
-    groups: dict[tuple[str, str], list[UnitChange]] = {}
-    for change in changes:
-        groups.setdefault((change.node, change.name), []).append(change)
-    return groups
 
 
 def list_unit_runs(changes: Sequence[UnitChange], timed: Container[str], *, has_booted: bool) -> list[JobRun]:

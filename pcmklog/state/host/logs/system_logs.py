@@ -8,6 +8,7 @@ from functools import cached_property
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
 from pcmklog.ingest.shapes.records import Record, find_host, split_after_timestamp, split_cut_header, split_known_header
@@ -173,9 +174,7 @@ def sift_system_logs(
 
 def _group_chunks(store: Store, node: str | None, since: float, until: float) -> list[list[Row]]:
     """Return the chunks of a time range, file by file and in the order of the text."""
-    chunks: dict[int, list[Row]] = {}
-    for chunk in find_chunks(store, since, until, [node] if node else ()):
-        chunks.setdefault(chunk.source, []).append(chunk)
+    chunks: dict[int, list[Row]] = group_rows(find_chunks(store, since, until, [node] if node else ()), "source")
     return [sorted(chunks[source], key=lambda chunk: chunk.first_line) for source in sorted(chunks)]
 
 

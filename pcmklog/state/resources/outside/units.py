@@ -7,7 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import make_row
+from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -138,9 +138,8 @@ def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:
 def _list_failures(store: Store) -> Iterator[UnitDeath]:
     """Yield the failures of units that were neither being started nor being stopped."""
     nodes = [node.name for node in store.table("node")]
-    by_unit: dict[str, list[Row]] = {}
-    for row in sorted(index_unit_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id)):
-        by_unit.setdefault(row.unit, []).append(row)
+    unit_steps = sorted(index_unit_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id))
+    by_unit: dict[str, list[Row]] = group_rows(unit_steps, "unit")
     for resource, units in map_units(store).items():
         for steps in (by_unit[unit] for unit in units if unit in by_unit):
             starts = [row for row in steps if row.kind == "unit.started"]
