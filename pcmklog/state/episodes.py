@@ -3,6 +3,8 @@
 import re
 from collections.abc import Iterable, Iterator
 
+from pcmklog.common.spans import split_runs
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 
 REPEAT_COUNT = re.compile(r" \| repeated (\d{1,9}) times$")
@@ -24,13 +26,7 @@ def group_episodes(events: Iterable[Event], gap: float) -> Iterator[tuple[str, l
 
     Events must come in the order of time; those without a node or a time belong to no episode.
     """
-    groups: dict[str, list[list[Event]]] = {}
-    for event in events:
-        if event.node is None or event.ts is None:
-            continue
-        mine = groups.setdefault(event.node, [])
-        if mine and event.ts - (mine[-1][-1].ts or 0.0) <= gap:
-            mine[-1].append(event)
-        else:
-            mine.append([event])
-    return ((node, group) for node, found in groups.items() for group in found)
+    placed = (event for event in events if event.node is not None and event.ts is not None)
+    for node, own in group_rows(placed, "node").items():
+        for episode in split_runs(own, lambda last, event: event.ts - last.ts <= gap):
+            yield node, episode

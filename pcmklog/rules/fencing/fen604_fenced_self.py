@@ -23,8 +23,11 @@ two nodes may have run the same resources, which can destroy data.
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -107,15 +110,8 @@ WORDS = {
 )
 def fenced_self(store: Store) -> Iterator[Finding]:
     """Report nodes that fenced themselves or outlived their fencing; a node's lines within a minute are one finding."""
-    groups: dict[str, list[list[Row]]] = {}
-    for row in store.rows(QUERY):
-        if row.node is None:
-            continue
-        known = groups.setdefault(row.node, [])
-        if known and _is_same_episode(store, known[-1][-1], row):
-            known[-1].append(row)
-        else:
-            known.append([row])
+    by_node = group_rows((row for row in store.rows(QUERY) if row.node is not None), "node")
+    groups = {node: split_runs(rows, partial(_is_same_episode, store)) for node, rows in by_node.items()}
     for breach in list_breaches(store, "fenced-is-silent"):
         node = breach.nodes[0]
         if not _told(groups, node, breach.ts):

@@ -8,6 +8,8 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.spans import split_runs
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -299,18 +301,15 @@ def _short(reason: str, most: int = LONGEST) -> str:
     return shorten_at_character(reason.rstrip(".! "), most)
 
 
+def _is_same_episode(last: Failure, failure: Failure) -> bool:
+    is_near = failure.ts is None or last.ts is None or failure.ts - last.ts < EPISODE
+    return is_near and last.is_before_logs == failure.is_before_logs
+
+
 def group_episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:
     """Group the selected failures by node and episode."""
-    by_node: dict[str, list[list[Failure]]] = {}
-    for failure in filter(wanted, find_failures(store)):
-        groups = by_node.setdefault(failure.node, [])
-        last = groups[-1][-1].ts if groups else None
-        is_same_age = bool(groups) and groups[-1][-1].is_before_logs == failure.is_before_logs
-        if is_same_age and (failure.ts is None or last is None or failure.ts - last < EPISODE):
-            groups[-1].append(failure)
-        else:
-            groups.append([failure])
-    for node, groups in by_node.items():
+    for node, failures in group_rows(filter(wanted, find_failures(store)), "node").items():
+        groups = split_runs(failures, _is_same_episode)
         for group in (part for series in groups for part in _split_series(store, series)):
             devices = frozenset(failure.rsc for failure in group if is_fence_device(store, failure.rsc))
             busy = all(f.task == "stop" and can_be_busy(store, f.rsc, f.reason) for f in group)
@@ -336,9 +335,4 @@ def _split_series(store: Store, series: Sequence[Failure]) -> Sequence[Sequence[
     disruptions = find_disruptions(store)
     if series[0].task != DECLARED:
         return disruptions.split_repeats(series, lambda failure: failure.ts, HEALTHY_S)
-    parts: list[list[Failure]] = []
-    for failure in series:
-        if not parts or (failure.ts is not None and disruptions.is_calm(failure.ts - LEAD_S)):
-            parts.append([])
-        parts[-1].append(failure)
-    return parts
+    return split_runs(series, lambda _, failure: failure.ts is None or not disruptions.is_calm(failure.ts - LEAD_S))

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from operator import attrgetter
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.rows import group_rows
 from pcmklog.state.procedures.model import SLACK_S, Procedure, Work, WorkStep, load_procedures
 
@@ -67,12 +68,6 @@ def _is_about_same(step: WorkStep, other: WorkStep) -> bool:
 
 def _join_parts(parts: Iterable[Work]) -> Iterator[Work]:
     """Yield the parts of one procedure as one, up to a long pause: the nodes are done in turn."""
-    groups: list[list[Work]] = []
-    for part in parts:
-        if groups and part.began - groups[-1][-1].ended <= part.procedure.pause_s:
-            groups[-1].append(part)
-        else:
-            groups.append([part])
-    for group in groups:
+    for group in split_runs(parts, lambda last, part: part.began - last.ended <= part.procedure.pause_s):
         steps = dict.fromkeys(step for part in group for step in part.steps)
         yield Work(group[0].procedure, tuple(sorted(steps, key=attrgetter("ts"))))

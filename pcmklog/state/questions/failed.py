@@ -5,7 +5,9 @@ Which operation?  On which node?  When?  With what result?  What did the agent p
 
 import re
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.once import once_per_bundle
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.result_codes import find_code
@@ -64,20 +66,16 @@ class _Facts:
         self.covered = find_coverage(store)
 
 
+def _is_same_series(last: Failure, failure: Failure) -> bool:
+    return failure.ts is None or last.ts is None or failure.ts - last.ts < EPISODE_GAP_S
+
+
 @once_per_bundle
 def explain_failed_operations(store: Store) -> tuple[list[Case], int]:
     """Return the answers for each series of failures in order of time, and how many series were left out."""
-    groups: dict[tuple[str, str, str], list[list[Failure]]] = {}
-    for failure in find_failures(store):
-        mine = groups.setdefault((failure.node, failure.rsc, failure.task), [])
-        last = mine[-1][-1].ts if mine else None
-        if mine and (failure.ts is None or last is None or failure.ts - last < EPISODE_GAP_S):
-            mine[-1].append(failure)
-        else:
-            mine.append([failure])
-    found = sorted(
-        (group for mine in groups.values() for group in mine), key=lambda g: (g[0].ts is None, g[0].ts or 0.0)
-    )
+    by_operation = group_rows(find_failures(store), "node", "rsc", "task")
+    found = [series for own in by_operation.values() for series in split_runs(own, _is_same_series)]
+    found.sort(key=lambda series: (series[0].ts is None, series[0].ts or 0.0))
     facts = _Facts(store) if found else None
     cases = [_build_case(facts, group) for group in found[:MAX_CASES]] if facts is not None else []
     return cases, max(0, len(found) - MAX_CASES)

@@ -19,6 +19,7 @@ from math import sqrt
 from statistics import median
 from typing import NamedTuple
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.rows import group_rows
 from pcmklog.store import Query, Row, Store
 
@@ -148,13 +149,7 @@ def select_for_drift(points: list[SyncPoint]) -> list[SyncPoint]:
 
 def group_by_time(points: Iterable[SyncPoint]) -> list[list[SyncPoint]]:
     """Group points that follow each other within seconds."""
-    found: list[list[SyncPoint]] = []
-    for point in sorted(points):
-        if found and point.logged - found[-1][-1].logged <= BESIDE_S:
-            found[-1].append(point)
-        else:
-            found.append([point])
-    return found
+    return split_runs(sorted(points), lambda last, point: point.logged - last.logged <= BESIDE_S)
 
 
 def group_simultaneous(points: Iterable[SyncPoint]) -> list[list[SyncPoint]]:

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from itertools import pairwise
 
+from pcmklog.common.spans import split_runs
 from pcmklog.ingest.time.sync.clock_models import (
     MIN_STEP_S,
     MIN_TIMES,
@@ -132,12 +133,7 @@ def _choose_model(
 def _split_at_steps(jumps: list[ClockStep], points: list[SyncPoint]) -> SteppedClock:
     """Return the pieces between the jumps, each with its own course."""
     ordered = sorted(points, key=lambda point: point.logged - point.ahead)
-    parts = [[ordered[0]]]
-    for a, b in pairwise(ordered):
-        if abs(b.ahead - a.ahead) < MIN_STEP_S:
-            parts[-1].append(b)
-        else:
-            parts.append([b])
+    parts = split_runs(ordered, lambda last, point: abs(point.ahead - last.ahead) < MIN_STEP_S)
     pieces = [_fit_piece(part) for part in parts]
     around = zip(jumps, pairwise(pieces), strict=True)
     return SteppedClock(
