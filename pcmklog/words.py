@@ -71,11 +71,8 @@ def shown_in(zone: Zone) -> Iterator[None]:
     The zone belongs to an analysis (`Store.zone`) and is passed with its results.  It is bound only around code that
     cannot take it as an argument: rules, which call `clock(at)`, and the templates of the report.
     """
-    before = _bound_zone.set(zone)
-    try:
+    with _bound_zone.set(zone):
         yield
-    finally:
-        _bound_zone.reset(before)
 
 
 @contextmanager
@@ -86,22 +83,16 @@ def told_on(ts: float | None) -> Iterator[None]:
     ...     clock(60), clock(90000)
     ('00:01:00', '1970-01-02 01:00:00')
     """
-    before = _bound_day.set(ts)
-    try:
+    with _bound_day.set(ts):
         yield
-    finally:
-        _bound_day.reset(before)
 
 
 @contextmanager
 def record_times() -> Iterator[dict[str, set[str]]]:
     """Collect the times that `clock` writes in a block, each with its dates."""
     written: dict[str, set[str]] = {}
-    before = _written_times.set(written)
-    try:
+    with _written_times.set(written):
         yield written
-    finally:
-        _written_times.reset(before)
 
 
 def is_other_day(ts: float, zone: Zone | None = None) -> bool:
@@ -254,6 +245,12 @@ def join_first(items: Sequence[str], most: int, separator: str = ", ") -> str:
     """
     conjunction = " and" if separator == ", " else f"{separator}and"
     return separator.join(items[:most]) + (f"{conjunction} {len(items) - most:,} more" if len(items) > most else "")
+
+
+def format_utc_offset(offset: float) -> str:
+    """Format seconds east of Greenwich as `UTC+05:30`."""
+    minutes = round(abs(offset) / 60)
+    return f"UTC{'-' if offset < 0 else '+'}{minutes // 60:02d}:{minutes % 60:02d}"
 
 
 def list_first(names: Sequence[str], most: int) -> str:

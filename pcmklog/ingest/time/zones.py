@@ -34,7 +34,7 @@ from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.ingest.time.zone_rules import RULES, OffsetChange, get_offset, list_changes
 from pcmklog.model import Note, PcmklogError
 from pcmklog.store import Query, Row, Store, once
-from pcmklog.words import listing
+from pcmklog.words import format_utc_offset, listing
 
 ZONE_STEP_S = 900.0
 MAX_UTC_OFFSET_S = 15 * 3600.0  # no zone is further from UTC
@@ -225,12 +225,6 @@ def _list_offsets(store: Store, rules: tzinfo) -> set[float]:
     """Return the offsets between which a zone changes within the logs."""
     span = find_local_span(store)
     return {by for change in list_changes(rules, *span) for by in (change.before, change.after)} if span else set()
-
-
-def format_utc_offset(offset: float) -> str:
-    """Format seconds east of Greenwich as `UTC+05:30`."""
-    minutes = round(abs(offset) / 60)
-    return f"UTC{'-' if offset < 0 else '+'}{minutes // 60:02d}:{minutes % 60:02d}"
 
 
 def _load_zone(name: str) -> tzinfo | None:

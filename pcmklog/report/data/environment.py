@@ -13,7 +13,7 @@ from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import format_iso, natural
+from pcmklog.words import format_iso, format_utc_offset, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 
@@ -128,7 +128,4 @@ def _describe_zone_proof(store: Store, node: str, clock: Row | None) -> str | No
 
 
 def _format_zone(seconds: float) -> str:
-    if not seconds:
-        return "UTC"
-    minutes = round(abs(seconds) / 60)
-    return f"UTC{'+' if seconds > 0 else '-'}{minutes // 60:02d}:{minutes % 60:02d}"
+    return format_utc_offset(seconds) if seconds else "UTC"

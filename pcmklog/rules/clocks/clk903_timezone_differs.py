@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
-from pcmklog.words import listing
+from pcmklog.words import format_utc_offset, listing
 
 ANCHORS = """
 select e.id from event e
@@ -40,15 +40,10 @@ def timezone_differs(store: Store) -> Iterator[Finding]:
     if len(zones) < 2:
         return
     nodes = [node for names in zones.values() for node in names]
-    told = "; ".join(f"{listing(names)} {_zone(zone)}" for zone, names in sorted(zones.items()))
+    told = "; ".join(f"{listing(names)} {format_utc_offset(zone)}" for zone, names in sorted(zones.items()))
     yield Finding(
         None,
         f"The nodes log in different time zones: {told}.",
         evidence=tuple(row.id for row in store.rows(ANCHORS, nodes)),
         nodes=tuple(sorted(nodes)),
     )
-
-
-def _zone(seconds: float) -> str:
-    minutes = round(abs(seconds) / 60)
-    return f"UTC{'-' if seconds < 0 else '+'}{minutes // 60:02d}:{minutes % 60:02d}"

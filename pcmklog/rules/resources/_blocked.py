@@ -16,7 +16,7 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
 from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths, list_abandoned_units
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, list_first, listing
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
@@ -78,7 +78,9 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
         return None
     names = blockage.resources
     lacking = {"be promoted": blockage.unpromoted, "run": [name for name in names if name not in blockage.unpromoted]}
-    what = " and ".join(f"{_list_names(own)} could not {verb} on any node" for verb, own in lacking.items() if own)
+    what = " and ".join(
+        f"{list_first(own, NAMED)} could not {verb} on any node" for verb, own in lacking.items() if own
+    )
     when = f" at {clock(blockage.at)}" if blockage.at is not None else ""
     reasons = [*rank_roots(blockage), *(reason for reason in blockage.chain if reason.after)]
     proofs = dict.fromkeys(locate_reason(store, blockage, reason) for reason in reasons[:MAX_PROOFS])
@@ -105,16 +107,12 @@ def report_left_stopped(store: Store, told: Collection[str]) -> Iterator[Finding
     if names and newest and (placement := load_placement(store, newest.source)):
         yield Finding(
             None,
-            f"{_list_names(names)} did not run on any node at {clock(newest.ts)}, and no start was planned.",
+            f"{list_first(names, NAMED)} did not run on any node at {clock(newest.ts)}, and no start was planned.",
             at=newest.ts,
             evidence=tuple(Line(newest.source, placement.cib.resources[name].line) for name in names[:MAX_PROOFS]),
             extra={"resource": names[0]},
             resources=names,
         )
-
-
-def _list_names(names: Sequence[str]) -> str:
-    return listing([*names[:NAMED], *([f"{len(names) - NAMED} more"] if len(names) > NAMED else [])])
 
 
 def _name_time(blockage: Blockage) -> dict[str, str]:

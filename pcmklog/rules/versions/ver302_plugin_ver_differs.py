@@ -20,7 +20,7 @@ membership looks healthy meanwhile.
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import describe_period
 from pcmklog.state.config import config_files
@@ -93,7 +93,7 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
         f"1{_effect(new, skipped, looped, ended, shows=shows)}.",
         at=seen[0] if shows else pairs[0].began,
         until=seen[-1] if shows else ended,
-        evidence=(*ids, *_blocks(store, nodes), *symptoms),
+        evidence=(*ids, *config_files.locate_plugin_blocks(store, nodes), *symptoms),
         nodes=nodes,
         severity="error" if shows else "warning",
         extra=_name_nodes(old, new, is_refused=shows and bool(skipped)),
@@ -117,11 +117,3 @@ def _effect(new: list[str], skipped: list[Row], looped: list[Row], ended: float 
     if skipped:
         return f", so the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
     return f", so {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
-
-
-def _blocks(store: Store, nodes: tuple[str, ...]) -> Iterator[Line]:
-    for file in config_files.read_files(store, "corosync.conf"):
-        if file.node is None or file.node in nodes:
-            for section, name, _ in config_files.list_services(file):
-                if name == "pacemaker":
-                    yield from file.locate(f"{section}.ver", f"{section}.name")

@@ -21,7 +21,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.near import index_by_time
-from pcmklog.model import SAYS_WHY, Finding, Line
+from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Store
@@ -100,14 +100,10 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
             f"because the plugin (ver: 0) already runs Pacemaker{again}.",
             at=first,
             until=until if until > first else None,
-            evidence=(*(i for _, i in group), *_before(store, node, first), *_block(store, node)),
+            evidence=(
+                *(i for _, i in group),
+                *_before(store, node, first),
+                *config_files.locate_plugin_blocks(store, [node]),
+            ),
             extra={SAYS_WHY: ""},
         )
-
-
-def _block(store: Store, node: str) -> Iterator[Line]:
-    for file in config_files.read_files(store, "corosync.conf"):
-        if file.node in (node, None):
-            for section, name, _ in config_files.list_services(file):
-                if name == "pacemaker":
-                    yield from file.locate(f"{section}.ver", f"{section}.name")

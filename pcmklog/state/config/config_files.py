@@ -6,7 +6,7 @@ and then the fullest.  A file that belongs to no node is that of the whole clust
 
 import ipaddress
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
@@ -105,6 +105,15 @@ def list_services(file: ConfigFile) -> Iterator[tuple[str, str, str]]:
         if re.fullmatch(r"service\[\d+\]\.name", path):
             section = path.removesuffix(".name")
             yield section, row.value.strip(), file.get(f"{section}.ver", "0")
+
+
+def locate_plugin_blocks(store: Store, nodes: Sequence[str]) -> Iterator[Line]:
+    """Yield the lines that load Pacemaker's plugin, from the files of these nodes and from those of no known node."""
+    for file in read_files(store, "corosync.conf"):
+        if file.node is None or file.node in nodes:
+            for section, name, _ in list_services(file):
+                if name == "pacemaker":
+                    yield from file.locate(f"{section}.ver", f"{section}.name")
 
 
 def parse_number(setting: Row | None) -> int | None:

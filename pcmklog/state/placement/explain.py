@@ -16,10 +16,9 @@ from pcmklog.words import natural
 __all__ = ["NodeState", "Placement", "Reason", "ResourceState", "explain"]
 
 
-def explain(cib: Cib, lost: Collection[str] = ()) -> Placement:
-    """Return the placement in a CIB, or what it would be after the nodes in `lost` were lost and fenced."""
-    placement = Placement(cib, read_status(cib))
-    return placement.without(lost) if lost else placement
+def explain(cib: Cib) -> Placement:
+    """Return the placement in a CIB."""
+    return Placement(cib, read_status(cib))
 
 
 class _Shared:
