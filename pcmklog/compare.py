@@ -27,7 +27,6 @@ from pcmklog.report.sequences.timing import build_timed_sequence, list_marked_se
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, shown_in
 
-FORMATS = ("text", "md", "json")
 NOTABLE = 1.0  # seconds by which a step took longer or shorter
 MOST = 40  # rows of a table in text and Markdown
 LEAST_CELLS = 6  # of a column with its gap, however narrow the terminal
@@ -105,7 +104,7 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
 
 
 def render(compared: Row, fmt: str, width: int = 80) -> str:
-    """Format a comparison as text, Markdown or JSON, one of `FORMATS`."""
+    """Format a comparison as `text`, `md` (Markdown) or `json`."""
     if fmt == "json":
         return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
     return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"

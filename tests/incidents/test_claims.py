@@ -186,7 +186,7 @@ def test_a_watch_has_the_whole_quotation(run, log):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("fmt", timeline.FORMATS)
+@pytest.mark.parametrize("fmt", ["text", "csv", "json", "md"])
 def test_a_timeline_has_the_whole_quotation(run, log, fmt):
     shown = run("timeline", log, "shop", "--raw", "--format", fmt, "--width", 600).stdout.replace("\\", "")
     assert f"error ({AWKWARD})" in shown

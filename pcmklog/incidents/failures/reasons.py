@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
-from ipaddress import ip_address
 from operator import itemgetter
 from typing import Any, Literal, NamedTuple
 
@@ -11,6 +10,7 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import WordIndex, compile_lazily
 from pcmklog.parsers.software.facts import clear_with_user_software, list_software, list_wordings
 from pcmklog.parsers.user_patterns import compile_pattern
+from pcmklog.state.config.config_files import is_address
 
 PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -165,7 +165,7 @@ def _find_things(message: str) -> Iterator[tuple[int, Kind, str]]:
     quoted = [(found.start(), found[found.lastindex or 0]) for found in QUOTED.finditer(message)]
     yield from ((at, "path", text) for at, text in quoted if _is_path(text))
     rest = QUOTED.sub(lambda found: " " * len(found[0]) if _is_path(found[found.lastindex or 0]) else found[0], message)
-    yield from ((found.start(), "address", found[0]) for found in ADDRESS.finditer(rest) if _is_address(found[0]))
+    yield from ((found.start(), "address", found[0]) for found in ADDRESS.finditer(rest) if is_address(found[0]))
     patterns: tuple[tuple[Kind, re.Pattern[str]], ...] = (
         ("path", PATH), ("path", RELATIVE_PATH), ("port", PORT), ("device", DEVICE),
         ("host", HOST), ("host", BARE_HOST),
@@ -179,14 +179,6 @@ def _find_things(message: str) -> Iterator[tuple[int, Kind, str]]:
 def _is_path(quoted: str) -> bool:
     """Return whether a quoted text is one path, and no command line, list, error text or place in a file."""
     return re.fullmatch(r"(?:\.{0,2}/|[\w.-]+/(?=\S*$))(?:(?! [-/]|:[ \d]).)+", quoted) is not None
-
-
-def _is_address(text: str) -> bool:
-    try:
-        ip_address(text)
-    except ValueError:
-        return False
-    return True
 
 
 def list_service_reasons() -> list[Mapping[str, Any]]:

@@ -1,7 +1,7 @@
 """Questions in SQL about an analysed bundle: `pcmklog sql`."""
 
 from pcmklog.query.sql.answers import BundleSession
-from pcmklog.query.sql.output import FORMATS, format_result
+from pcmklog.query.sql.output import format_result
 from pcmklog.query.sql.questions import QueryResult, SqlSession
 
-__all__ = ["FORMATS", "BundleSession", "QueryResult", "SqlSession", "format_result"]
+__all__ = ["BundleSession", "QueryResult", "SqlSession", "format_result"]

@@ -19,7 +19,6 @@ from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_wi
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
 
-FORMATS = ("table", "csv", "json", "parquet")
 SAMPLE = 1000  # rows that the widths of columns are taken from
 LEAST = 12  # cells that a column wants at least, if it has as much to say
 GAP = "  "

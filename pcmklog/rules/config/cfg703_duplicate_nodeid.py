@@ -158,11 +158,8 @@ def _by_id(store: Store) -> dict[str, list[tuple[str | None, Line]]]:
 def _files_only(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """An id that stands twice in one file."""
     for file in (*config_files.read_files(store, "corosync.conf"), *config_files.read_files(store, "cluster.conf")):
-        seen: dict[str, list[config_files.NodeEntry]] = {}
-        for entry in config_files.list_nodes(file):
-            if entry.nodeid:
-                seen.setdefault(entry.nodeid, []).append(entry)
-        for nodeid, entries in seen.items():
+        numbered = (entry for entry in config_files.list_nodes(file) if entry.nodeid)
+        for nodeid, entries in group_rows(numbered, "nodeid").items():
             if len(entries) > 1 and file.node not in told:
                 names = listing(entry.name or ", ".join(entry.addresses) for entry in entries)
                 yield Finding(

@@ -162,10 +162,8 @@ READS = (
 @once
 def list_endings(store: Store) -> Endings:
     """Return how the daemons of all nodes ended."""
-    nodes: dict[str, list[Event]] = defaultdict(list)
-    for event in store.events(*READS):
-        if event.node is not None and event.ts is not None:
-            nodes[event.node].append(event)
+    placed = (event for event in store.events(*READS) if event.node is not None and event.ts is not None)
+    nodes: dict[str, list[Event]] = group_rows(placed, "node")
     found = Endings()
     for node, events in nodes.items():
         folded = _Node(node)

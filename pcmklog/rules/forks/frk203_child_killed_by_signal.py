@@ -22,10 +22,10 @@ restarted within a second.
    CMAN or a current Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.parsers.result_codes import find_code
 from pcmklog.rule import rule
@@ -62,11 +62,9 @@ KILLS = (9, 15)  # another process sends these
 def child_killed_by_signal(store: Store) -> Iterator[Finding]:
     """Report each daemon that a signal killed; like repeats without a recovery between are one finding."""
     told = list_loop_endings(find_loops(store))
-    alike: dict[tuple[str, str, int | None, str], list[Ending]] = defaultdict(list)
-    for end in list_endings(store).ends:
-        if end.died and not end.ordered and not end.hung and id(end) not in told:
-            alike[end.node, end.daemon, end.signal, end.teller].append(end)
-    for ends in alike.values():
+    killed = (end for end in list_endings(store).ends if end.died and not end.ordered and not end.hung)
+    new = (end for end in killed if id(end) not in told)
+    for ends in group_rows(new, "node", "daemon", "signal", "teller").values():
         for series in group_episodes(((end.ts, end) for end in ends), GAP):
             for group in find_disruptions(store).split_repeats(series, lambda end: end.ts):
                 yield _name_core(store, _finding(group), group[-1])

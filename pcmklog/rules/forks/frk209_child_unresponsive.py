@@ -131,11 +131,7 @@ def _spans(store: Store) -> dict[tuple[str, str], list[tuple[float, float]]]:
 @once
 def _hung(store: Store) -> dict[tuple[str, str], list[Ending]]:
     """The ends of daemons that were killed for their silence, by node and role, in the order of time."""
-    found: dict[tuple[str, str], list[Ending]] = defaultdict(list)
-    for end in list_endings(store).ends:
-        if end.hung:
-            found[end.node, end.role].append(end)
-    return found
+    return group_rows((end for end in list_endings(store).ends if end.hung), "node", "role")
 
 
 def _time(end: Ending) -> float:

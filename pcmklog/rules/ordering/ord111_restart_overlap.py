@@ -23,6 +23,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import find_pid_reuse
@@ -132,11 +133,7 @@ def _requests(store: Store) -> TimeIndex:
 
 def _by_node(events: Iterable[Event]) -> dict[str, list[Event]]:
     """The events that have a time, by node, in the order of time."""
-    found: dict[str, list[Event]] = {}
-    for event in events:
-        if event.node is not None and event.ts is not None:
-            found.setdefault(event.node, []).append(event)
-    return found
+    return group_rows((event for event in events if event.node is not None and event.ts is not None), "node")
 
 
 def _between(events: list[Event], low: float, high: float) -> list[Event]:
