@@ -1,14 +1,10 @@
 """Choose the waterfall of an incident: the startup or shutdown that failed, a good one, and the order that broke."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import NamedTuple
 
-from pcmklog.common import packaged
-from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
-from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
+from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names, name_step
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
@@ -16,7 +12,6 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.sequences.timing import add_faults, list_broken_orders, list_step_models
 from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
-from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.good_runs import find_last_good, has_faults
 from pcmklog.state.sequences.model import StepModel
@@ -28,31 +23,6 @@ MAX_RESOURCES, MAX_ORDERS = 3, 3
 STACK_STEPS = {("startup", "Corosync"): "Corosync started", ("shutdown", "Corosync"): "Corosync unloads"}
 """The steps that need a unit where a claim names the stack in place of a resource."""
 OPERATIONS = "node = ? and resource = ? and task = ? and ts between ? and ? and stage in ('request', 'result')"
-
-
-class NeededUnit(NamedTuple):
-    """A unit that a resource turned out to need, with the claim that says so.
-
-    Of storage, `layer` names the step in place of a unit.  What `is_holder` needs the resource, and has to stop first.
-    """
-
-    unit: str
-    resource: str
-    claim: Claim
-    layer: str = ""
-    is_holder: bool = False
-
-    @property
-    def was_never_started(self) -> bool:
-        """Whether the boot left the unit out, so that the time of the claim is not that of a start."""
-        return isinstance(self.claim, UnitStartedLate) and self.claim.how in ("dropped", "not started")
-
-    def name_step(self, sequence: SequenceRecord) -> str:
-        """Return its step in a sequence."""
-        if not self.layer:
-            return name_step(sequence, self.unit)
-        layer = packaged.table("pcmklog.state.storage", "layers.toml")["layer"][self.layer]
-        return str(layer.get(sequence.kind, self.layer))
 
 
 def build_waterfall(
@@ -110,24 +80,6 @@ def _find_first_fault(
     own = (marks[finding.id] for finding in incident.findings if finding.id in marks)
     broken = [(fault, sequence) for fault, sequence in own if sequence.kind == "startup"]
     return min(broken, key=lambda mark: (mark[0].model.is_effect, mark[1].began))[1] if broken else None
-
-
-def list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
-    """Yield the units and storage layers that the causes of an incident name."""
-    for claim in (*incident.cause, *incident.nearby):
-        if unit := getattr(claim, "unit", ""):
-            yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
-        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).order):
-            values = dict(claim.values)
-            name, layer = values.get("name", ""), values.get("layer", "")
-            yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
-
-
-def list_unit_names(store: Store, need: NeededUnit) -> set[str]:
-    """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
-    at = need.claim.at
-    changes = [] if at is None else read_unit_changes(store, need.claim.node, at, at)
-    return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
 
 
 def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRecord | None:
@@ -236,11 +188,6 @@ def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -
         if step["step"] in kept | also:
             yield _make_step({**step, "since": before})
             before = step["at"]
-
-
-def name_step(sequence: SequenceRecord, subject: str) -> str:
-    """Return the step in which a sequence starts or stops a unit or a resource."""
-    return f"{TASKS[sequence.kind]} of {subject}"
 
 
 def _make_step(row: Row, *, failed: bool = False) -> WaterfallStep:

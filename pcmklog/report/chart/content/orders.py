@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.incidents.sequences.needs import list_needs, list_unit_names, name_step
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
@@ -22,7 +23,6 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.report.chart.content.units import build_unit_track
-from pcmklog.report.data.waterfall import list_needs, list_unit_names, name_step
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.narrative.prose import capitalize, compose

@@ -1,0 +1,62 @@
+"""List the units and storage layers that the causes of an incident name."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pcmklog.common import packaged
+from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.state.host.boots.sequence_steps import TASKS
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.store import Store
+
+
+class NeededUnit(NamedTuple):
+    """A unit that a resource turned out to need, with the claim that says so.
+
+    Of storage, `layer` names the step in place of a unit.  What `is_holder` needs the resource, and has to stop first.
+    """
+
+    unit: str
+    resource: str
+    claim: Claim
+    layer: str = ""
+    is_holder: bool = False
+
+    @property
+    def was_never_started(self) -> bool:
+        """Whether the boot left the unit out, so that the time of the claim is not that of a start."""
+        return isinstance(self.claim, UnitStartedLate) and self.claim.how in ("dropped", "not started")
+
+    def name_step(self, sequence: SequenceRecord) -> str:
+        """Return its step in a sequence."""
+        if not self.layer:
+            return name_step(sequence, self.unit)
+        layer = packaged.table("pcmklog.state.storage", "layers.toml")["layer"][self.layer]
+        return str(layer.get(sequence.kind, self.layer))
+
+
+def list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
+    """Yield the units and storage layers that the causes of an incident name."""
+    for claim in (*incident.cause, *incident.nearby):
+        if unit := getattr(claim, "unit", ""):
+            yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
+        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).order):
+            values = dict(claim.values)
+            name, layer = values.get("name", ""), values.get("layer", "")
+            yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
+
+
+def list_unit_names(store: Store, need: NeededUnit) -> set[str]:
+    """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
+    at = need.claim.at
+    changes = [] if at is None else read_unit_changes(store, need.claim.node, at, at)
+    return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
+
+
+def name_step(sequence: SequenceRecord, subject: str) -> str:
+    """Return the step in which a sequence starts or stops a unit or a resource."""
+    return f"{TASKS[sequence.kind]} of {subject}"
