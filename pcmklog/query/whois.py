@@ -69,8 +69,8 @@ order by o.ts, o.event
 PROCESSES = """
 select l.*, p.pid as parent_pid, p.daemon as parent_daemon,
   (select list(c.daemon || '[' || c.pid || ']' order by c.began, c.id) from life c
-    where c.parent = l.id) as children
-from life l left join life p on p.id = l.parent
+    where c.forked_by = l.id) as children
+from life l left join life p on p.id = l.forked_by
 where l.pid = ? order by l.node, l.began, l.id
 """
 FINDINGS = "Findings"

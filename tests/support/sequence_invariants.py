@@ -1,14 +1,19 @@
 """What must hold for the startups and shutdowns of every report: all views agree, and findings mark their sequence."""
 
+import re
+from collections import defaultdict
 from datetime import datetime
 from itertools import pairwise
 
+from pcmklog.parsers.daemons import get_role
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import list_broken_orders, list_step_models, list_timed_sequences
+from pcmklog.state.sequences.model import FORKED
 
 FAMILIES = ("ORD", "FRK", "VER")
 MAX_STARTUP_S = 900.0
+LOGGED_PID = re.compile(r"\[(\d+)\]")
 NOT_ABOUT_A_STEP = {
     "FRK206": "the plugin forks the daemons; only a daemon that hung is a fault",
     "FRK207": "daemons outlived their parent, whose end is the fault",
@@ -59,6 +64,33 @@ def list_sequence_contradictions(report):
         if walk.well:
             yield from (f"{name} went well, but has {then} before {first}" for first, then in _list_reversed(sequence))
     yield from _list_completed_failures(report)
+    yield from list_false_parents(report)
+
+
+def list_false_parents(report):
+    """Yield a sentence for each logged fork whose daemon has another parent than the process that logged the fork."""
+    processes = {row["id"]: row for row in report.get("processes", ())}
+    by_pid = defaultdict(list)
+    for row in processes.values():
+        by_pid[row["node"], row["pid"]].append(row)
+    steps = ((sequence["node"], step) for sequence in report["sequences"] for step in sequence["steps"])
+    for node, fork in ((node, step) for node, step in steps if step["step"].startswith(FORKED)):
+        # A pid can recur after a boot, and a report with very many processes does not list all of them.
+        for child in (row for row in by_pid[node, fork["pid"]] if _is_same_moment(row["began"], fork["at"])):
+            if not _has_logged_fork(processes.get(child["parent"]), child, fork):
+                yield f"the parent of {child['daemon']}[{child['pid']}] on {node} did not log its fork"
+
+
+def _is_same_moment(one, other):
+    return one is not None and abs(datetime.fromisoformat(one) - datetime.fromisoformat(other)).total_seconds() < 1
+
+
+def _has_logged_fork(parent, child, fork):
+    if parent is None or get_role(parent["daemon"]) != get_role(fork["daemon"]):
+        return False
+    pids = {*map(int, LOGGED_PID.findall((fork["evidence"] or {}).get("text", "")))}
+    has_other_pid = pids and parent["pid"] is not None and parent["pid"] not in pids
+    return not has_other_pid and (parent["began"] or "") <= child["began"]
 
 
 def list_broken_orders_of_report(report):

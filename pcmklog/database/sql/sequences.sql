@@ -20,7 +20,7 @@ create table life (
   daemon varchar,         -- as logged: corosync, pacemakerd, crmd ...
   role varchar,           -- messaging, mcp, cib, fencer, executor, attrd, scheduler, controller, fenced ...
   pid integer,
-  parent integer,         -- the life that forked it; null: init, or not known
+  parent integer,         -- the life that forked it, or that adopted it last; null: init, or not known
   adopted boolean,        -- a later pacemakerd found it and took it over
   began double,           -- null: it was running when the log begins
   ready double,           -- Corosync: services synchronised; pacemakerd: accepts connections
@@ -35,7 +35,8 @@ create table life (
   last_event bigint,
   stack varchar,          -- of a life of the messaging layer
   replaced integer,       -- of a life of the messaging layer: the previous life, if no line shows its end
-  end_sign varchar        -- abort fatal-failure clients exit-message complaint; null if the end was reported
+  end_sign varchar,       -- abort fatal-failure clients exit-message complaint; null if the end was reported
+  forked_by integer       -- the life that forked it, even if another one adopted it
 );
 
 -- a boot in the middle of a node's log; `last` and `last_event` are the last sign of life of a cluster daemon before it

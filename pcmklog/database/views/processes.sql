@@ -3,7 +3,7 @@ select
   l.node, l.daemon, nullif(l.role, '') as role, l.pid, p.pid as parent,
   to_timestamp(l.began) as began, to_timestamp(l.ended) as ended, round(l.ended - l.began, 3) as seconds,
   l.how, l.status, l.signal, l.version
-from main.life l left join main.life p on p.id = l.parent;
+from main.life l left join main.life p on p.id = l.forked_by;
 
 comment on view processes is 'Each run of a daemon of the cluster';
 comment on column processes.node is 'The node';

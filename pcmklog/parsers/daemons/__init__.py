@@ -3,6 +3,7 @@
 from functools import cache
 
 from pcmklog.common import packaged
+from pcmklog.words import version_key
 
 PACEMAKER_CHILDREN = ("cib", "fencer", "executor", "attrd", "scheduler", "controller")
 BYSTANDERS = ("script", "audit")  # roles that are known for what they say of the cluster, and are no part of it
@@ -22,6 +23,12 @@ def _table() -> dict[str, tuple[str, str]]:
 def get_role(daemon: str) -> str:
     """Return what a daemon does, such as `messaging` or `controller`; an empty string for other programs."""
     return _table().get(daemon, ("", ""))[0]
+
+
+def get_daemon_name(role: str, version: str | None) -> str:
+    """Return the name that one of Pacemaker's daemons has in a version.  Pacemaker 2.0 renamed all of them."""
+    names = [name for name, own_role in get_roles().items() if own_role == role]
+    return names[-1] if version_key(version) >= (2,) else names[0]
 
 
 def get_family(daemon: str) -> str:

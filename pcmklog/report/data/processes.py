@@ -12,11 +12,11 @@ MOST = 600  # lives; of more, those that did not end well
 
 
 def list_processes(store: Store, ids: Collection[int] | None = None) -> list[Section]:
-    """Return the report key `processes`: the runs of daemons, or those with these `ids`, with parent and number."""
-    rows = [row for row in number_runs(store) if ids is None or row.run.id in ids]
-    if len(rows) > MOST:
-        kept = {row.run.id for row in sorted(rows, key=lambda row: row.run.how in ("running", "stopped"))[:MOST]}
-        rows = [row for row in rows if row.run.id in kept]
+    """Return the report key `processes`: the runs of daemons, or those with these `ids`, and their parents."""
+    runs = [row.run for row in number_runs(store) if ids is None or row.run.id in ids]
+    chosen = sorted(runs, key=lambda run: run.how in ("running", "stopped"))[:MOST]
+    kept = {number for run in chosen for number in (run.id, run.forked_by)}
+    rows = [row for row in number_runs(store) if row.run.id in kept]
     proofs = [coalesce(row.run.ended_event, row.run.began_event, row.run.last_event) for row in rows]
     places = store.places(proofs)
     return [_process(row, *places.get(proof, (None, None))) for row, proof in zip(rows, proofs, strict=True)]
@@ -26,7 +26,7 @@ def _process(numbered: NumberedRun, file: str | None, line: int | None) -> Secti
     row = numbered.run
     return {
         "id": row.id,
-        "parent": row.parent,
+        "parent": row.forked_by,
         "node": row.node,
         "daemon": row.daemon,
         "role": row.role,

@@ -45,7 +45,7 @@ class UnloggedChildren:
         """Let a daemon begin with its parent, or with the end of its predecessor, if its fork is not logged."""
         if parent is None or not parent.is_open or self._has_forks(parent):
             return
-        run.parent = parent.id
+        run.parent = run.forked_by = parent.id
         if known := [ts for ts in (parent.began, before.ended if before else None) if ts is not None]:
             run.began, run.events["began"] = max(known), event.id
 

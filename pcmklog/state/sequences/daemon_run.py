@@ -36,7 +36,8 @@ class DaemonRun:
     daemon: str
     role: str
     pid: int | None = None
-    parent: int | None = None
+    parent: int | None = None  # the run that forked it, or that adopted it last
+    forked_by: int | None = None
     adopted: bool = False
     began: float | None = None
     ready: float | None = None
@@ -56,6 +57,11 @@ class DaemonRun:
     def is_open(self) -> bool:
         """Whether no end of it has been seen yet."""
         return self.how == "running"
+
+    def may_have_logged(self, event: Event, lag: float) -> bool:
+        """Return whether a line of its daemon can be from this process, if lines may be dated `lag` seconds late."""
+        is_same_process = self.pid == event.pid or None in (self.pid, event.pid)
+        return is_same_process and (self.ended is None or (event.ts or 0.0) - self.ended < lag)
 
     def end(self, event: Event | None, how: str, ts: float | None = None, *, sign: EndSign | None = None) -> None:
         """End the run with an event, or else at a time or with its last line."""
@@ -94,6 +100,7 @@ class DaemonRunRow(NamedTuple):
     stack: str | None
     replaced: int | None
     end_sign: str | None
+    forked_by: int | None
 
 
 @once

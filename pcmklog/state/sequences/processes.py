@@ -81,7 +81,7 @@ def select_run_ids(store: Store, sequence: SequenceRecord) -> set[int]:
     return parents | {
         run.id
         for run in read_runs(store)
-        if run.parent in parents
+        if (run.parent in parents or run.forked_by in parents)
         and coalesce(run.began, -inf) <= sequence.ended + SLACK_S
         and coalesce(run.ended, inf) >= sequence.began
     }

@@ -5,6 +5,7 @@ puts an end to it.  A stop begins when Pacemaker or Corosync is asked to stop an
 """
 
 from bisect import bisect_left, bisect_right
+from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise, zip_longest
 from math import inf
@@ -309,13 +310,11 @@ def _check_missing(sequence: SequenceDraft, models: Sequence[StepModel], first: 
         if not model.required or model.layer not in sequence.layers or is_version_in(sequence.version, model.quiet):
             continue
         if model.each_child:
-            if any(step.step.startswith(model.step.split("<")[0]) for step in sequence.steps):
-                roles = {daemons.get_role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
-                sequence.deviations.extend(
-                    Deviation("missing", fill_placeholders(model.step, {"child": role}))
-                    for role in get_expected_children(sequence)
-                    if role not in roles
-                )
+            if any(_matches_pattern(model.step, name) for name in first):
+                roles = {daemons.get_role(name.rsplit(" ", 1)[-1]) for name in first}
+                for role in (role for role in get_expected_children(sequence) if role not in roles):
+                    child = daemons.get_daemon_name(role, sequence.version)
+                    sequence.deviations.append(Deviation("missing", fill_placeholders(model.step, {"child": child})))
         elif model.step not in first:
             sequence.deviations.append(Deviation("missing", model.step))
 
@@ -323,10 +322,7 @@ def _check_missing(sequence: SequenceDraft, models: Sequence[StepModel], first: 
 def _check_repeats(sequence: SequenceDraft) -> None:
     if sequence.kind != "startup":
         return
-    counts: dict[str, int] = {}
-    for step in sequence.steps:
-        counts[step.step] = counts.get(step.step, 0) + 1
-    for name, n in counts.items():
+    for name, n in Counter(step.step for step in sequence.steps).items():
         if n > 1 and name.startswith(FORKED):
             again = [step for step in sequence.steps if step.step == name][1]
             sequence.deviations.append(Deviation("repeated", name, None, None, again.event))

@@ -32,6 +32,7 @@ SAME_BANNER_S = 15.0  # by which syslog may write a banner later than the daemon
 STARTING_KINDS = ("totem.transport", "corosync.engine_loaded", "quorum.provider")  # they follow Corosync's banner
 CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`
 BAD_CONFIG = 8  # COROSYNC_DONE_MAINCONFIGREAD, which only a process that is starting ends with
+ALREADY_RUNNING = 18  # the exit status of a second instance (corosync exec/main.h)
 MESSAGING_STOP_KINDS = (
     "corosync.stopped_by_signal",
     "corosync.stopped_by_admin",
@@ -55,23 +56,23 @@ START_KINDS = ("corosync.started", "pacemakerd.started", *OTHER_START_KINDS)
 
 
 def put_banners_first(events: Sequence[Event]) -> list[Event]:
-    """Move behind its banner what a Corosync logged at the same time in another file.
+    """Move behind the banner of a Corosync or pacemakerd what that process logged afterwards in another file.
 
     Lines of one time are in the order of their files, and syslog may have the banner but lack some of the next lines.
+    Syslog also dates a banner a little late, so the forks that only the detail log has can seem to precede the banner.
     """
-    banners: dict[tuple[float | None, int | None], tuple[int, int]] = {
-        (event.ts, event.pid): (place, event.source)
-        for place, event in enumerate(events)
-        if event.kind == "corosync.started" and event.pid is not None and event.ts is not None
-    }
-
-    def rank(place: int) -> tuple[int, bool]:
-        event = events[place]
-        banner, source = banners.get((event.ts, event.pid), (place, event.source))
-        is_early = place < banner and event.source != source
-        return (banner, True) if is_early else (place, False)
-
-    return [events[place] for place in sorted(range(len(events)), key=rank)]
+    ranks = [(place, False) for place in range(len(events))]
+    next_banners: dict[int, int] = {}  # the place of the next banner of each pid
+    for place, event in reversed([*enumerate(events)]):
+        if event.kind in ("corosync.started", "pacemakerd.started") and event.pid is not None:
+            next_banners[event.pid] = place
+        elif event.pid in next_banners:
+            banner = events[next_banners[event.pid]]
+            lag = (banner.ts or 0.0) - (event.ts or 0.0)
+            is_about_child = event.kind.startswith("child.") and lag <= TRAILING_LINES_S
+            if event.source != banner.source and (is_about_child or (banner.kind == "corosync.started" and lag == 0)):
+                ranks[place] = next_banners[event.pid], True
+    return [events[place] for place in sorted(range(len(events)), key=ranks.__getitem__)]
 
 
 def drop_copied_banners(events: Iterable[Event]) -> Iterator[Event]:
@@ -84,6 +85,11 @@ def drop_copied_banners(events: Iterable[Event]) -> Iterator[Event]:
                 continue
             first[event.kind, event.pid] = event
         yield event
+
+
+def _get_parent_role(event: Event) -> str:
+    """Return the role of the daemon that logged a line about its child."""
+    return MCP if event.daemon == "pacemakerd" else MESSAGING
 
 
 class RunTracker:
@@ -269,25 +275,21 @@ class RunTracker:
             run.events["ready"] = event.id
 
     def _messaging_stopping(self, event: Event) -> None:
-        run = self.current.get(MESSAGING)
-        if run is None:
-            run = self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
-        if run.is_open and run.stopping is None and self._is_own_stop(event):
+        run = self._find_messaging(event)
+        is_own_stop = event.kind != "corosync.stopped_by_admin"  # all nodes log that one was shut down by sysadmin
+        if run.is_open and run.stopping is None and is_own_stop:
             run.stopping = event.ts
             run.events["stopping"] = event.id
 
-    def _is_own_stop(self, event: Event) -> bool:
-        """Return whether this node stops: `Node <id> was shut down by sysadmin` stands in the logs of all."""
-        return event.kind != "corosync.stopped_by_admin"
+    def _find_messaging(self, event: Event) -> DaemonRun:
+        return self.current.get(MESSAGING) or self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
 
     def _messaging_exited(self, event: Event) -> None:
-        run = self.current.get(MESSAGING)
-        if run is None:
-            run = self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
+        run = self._find_messaging(event)
         status = parse_int(event.fields.get("status")) or 0
         if not run.is_open:
             return
-        if status and status == 18:  # another instance is running (corosync exec/main.h)
+        if status == ALREADY_RUNNING:
             self._messaging_refused(event)
             return
         run.status = status
@@ -342,10 +344,11 @@ class RunTracker:
             return
         self._drop_attempt(event)
         if self.attempt is None:
-            self.attempt = DaemonRun(
-                next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts
-            )
+            self.attempt = self._make_attempt(event)
             self.attempt.events["began"] = event.id
+
+    def _make_attempt(self, event: Event) -> DaemonRun:
+        return DaemonRun(next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts)
 
     def _mcp_waits(self, event: Event) -> None:
         if daemons.get_role(event.daemon) != MCP:  # a child that connects anew
@@ -440,11 +443,7 @@ class RunTracker:
         return pid is not None and any(run.pid == pid for run in tried)
 
     def _mcp_refused(self, event: Event) -> None:
-        attempt = self.attempt
-        if attempt is None:
-            attempt = DaemonRun(
-                next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts
-            )
+        attempt = self.attempt or self._make_attempt(event)
         self.attempt = None
         attempt.events["refused"] = event.id
         attempt.end(event, "refused")
@@ -460,17 +459,14 @@ class RunTracker:
         child, role, pid = self._parse_child(event)
         if not role:
             return
-        old = self.current.get(role)
-        if old is not None and old.is_open and old.began is not None:
-            old.end(None, "lost")
-        elif old is not None and old.is_open:
-            if old.pid == pid and pid is not None:
-                # The child logged before its parent did, but it takes its place among the runs from its fork.
-                old.id, old.began, old.events["began"] = next(self.numbers), event.ts, event.id
-                self._set_parent(old, event)
-                return
-            old.end(None, "lost")
-        self._set_parent(self._begin_run(event, child, role, pid), event)
+        parent, run = self._find_parent(event), self._get_open(role)
+        if run is not None and run.began is None and run.pid == pid is not None:
+            # The child logged before its parent did, but it takes its place among the runs from its fork.
+            run.id, run.daemon, run.began, run.events["began"] = next(self.numbers), child, event.ts, event.id
+        else:
+            self._end_silently(role)
+            run = self._begin_run(event, child, role, pid)
+        run.parent = run.forked_by = parent.id
 
     def _begin_unforked(self, event: Event, daemon: str, role: str, pid: int | None) -> DaemonRun:
         """Begin the run of a child whose fork was not seen."""
@@ -484,9 +480,20 @@ class RunTracker:
     def _child_stopping(self, event: Event) -> None:
         self.children.note_stop_request(event)
 
-    def _set_parent(self, run: DaemonRun, event: Event) -> None:
-        parent = self.current.get(MCP if event.daemon == "pacemakerd" else MESSAGING)
-        run.parent = parent.id if parent is not None else None
+    def _find_parent(self, event: Event) -> DaemonRun:
+        """Return the run of the process that logged a fork or an adoption, and begin one if its banner is missing."""
+        role = _get_parent_role(event)
+        run = self.current.get(role)
+        if run is None or not run.may_have_logged(event, TRAILING_LINES_S):
+            self._end_silently(role)
+            run = self._begin_run(event, event.daemon, role, event.pid, known=False)
+        if run.began is not None and event.ts is not None:  # syslog may have dated the banner later than the fork
+            run.began = min(run.began, event.ts)
+        return run
+
+    def _is_parent_stopping(self, event: Event) -> bool:
+        parent = self.current.get(_get_parent_role(event))
+        return parent is not None and parent.stopping is not None
 
     def _adopted(self, event: Event) -> None:
         child, role, pid = self._parse_child(event)
@@ -497,7 +504,7 @@ class RunTracker:
             run = self._begin_run(event, child, role, pid, known=False)
         run.adopted = True
         run.events["adopted"] = event.id
-        self._set_parent(run, event)
+        run.parent = self._find_parent(event).id
 
     def _find_ending_child(self, event: Event) -> DaemonRun | None:
         child, role, pid = self._parse_child(event)
@@ -514,9 +521,8 @@ class RunTracker:
     def _child_exited(self, event: Event) -> None:
         if (run := self._find_ending_child(event)) is not None:
             run.status = parse_int(event.fields.get("status"))
-            parent = self.current.get(MCP) if event.daemon == "pacemakerd" else self.current.get(MESSAGING)
-            ordered = parent is not None and parent.stopping is not None
-            run.end(event, "stopped" if ordered or event.kind == "child.stop_confirmed" else "exited")
+            ordered = self._is_parent_stopping(event) or event.kind == "child.stop_confirmed"
+            run.end(event, "stopped" if ordered else "exited")
 
     def _child_failed(self, event: Event) -> None:
         if (run := self._find_ending_child(event)) is not None:
@@ -525,8 +531,7 @@ class RunTracker:
     def _child_signalled(self, event: Event) -> None:
         if (run := self._find_ending_child(event)) is not None:
             run.signal = parse_int(event.fields.get("signal"))
-            parent = self.current.get(MCP) if event.daemon == "pacemakerd" else self.current.get(MESSAGING)
-            ordered = parent is not None and parent.stopping is not None and run.signal in (None, 15)
+            ordered = self._is_parent_stopping(event) and run.signal in (None, 15)
             run.end(event, "stopped" if ordered else "killed")
 
     # ------------------------------------------------------------------ systemd

@@ -15,6 +15,7 @@ RUN_COLUMNS = (
     "role",
     "pid",
     "parent",
+    "forked_by",
     "adopted",
     "began",
     "ready",
