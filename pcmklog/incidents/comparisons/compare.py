@@ -12,7 +12,7 @@ from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.last_lines import list_lines_of_cut_off_node, list_lines_of_lost_node
 from pcmklog.incidents.comparisons.lead import LastLine, Lead, UnitsChanged
-from pcmklog.incidents.comparisons.runs import compare_runs, list_starting_units
+from pcmklog.incidents.comparisons.runs import compare_runs, select_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
@@ -51,7 +51,7 @@ def compare_failure(
         is_startup = failed is not None and failed.kind == "startup"
         is_only_refusal = is_startup and all(isinstance(claim, Found) for claim in report.select_graded("cause"))
         # A daemon's reason for refusing to start, such as an unknown address, may have held only during the boot.
-        units = list_starting_units(store, failed, STACK) if is_only_refusal and failed else []
+        units = select_starting_units(store, failed, STACK) if is_only_refusal and failed else []
         comparison = replace(comparison, changes=changes, starting_units=tuple(units))
         return comparison if changes or units or comparison.errors else None
     comparison = _add_last_lines(store, comparison, report, leads)
@@ -121,7 +121,7 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
     if failed and subject:
         comparison = compare_runs(store, comparison, subject, leads.relations)
         own_names = (subject.agent_name.removesuffix(".service"), *STACK)
-        return replace(comparison, starting_units=tuple(list_starting_units(store, failed, own_names)))
+        return replace(comparison, starting_units=tuple(select_starting_units(store, failed, own_names)))
     # A node that was cut off or fenced went on logging after the failure, so its last lines say nothing about it.
     ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))
     if last := next((line for line in ends if line.ts <= comparison.at + AFTER_S), None):

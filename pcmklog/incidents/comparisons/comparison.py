@@ -7,7 +7,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess, LoggedError
     from pcmklog.incidents.comparisons.last_lines import ComparedLine
     from pcmklog.incidents.comparisons.lead import Lead
-    from pcmklog.model import Line
+    from pcmklog.state.host.boots.starting_units import StartingUnit
     from pcmklog.state.host.logs.records import LogLine
 
 
@@ -29,16 +29,6 @@ class OtherVersion(NamedTuple):
     name: str
     failed: str
     good: str
-
-
-class StartingUnit(NamedTuple):
-    """A unit that systemd was still starting at the failure.  A time is None if no line shows it."""
-
-    name: str
-    node: str
-    began: float | None
-    finished: float | None
-    proof: Line
 
 
 @dataclass(frozen=True, kw_only=True)

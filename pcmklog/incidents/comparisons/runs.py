@@ -1,11 +1,11 @@
 """Choose the good run for a failure, and compare the lines, the versions and the units of the two runs."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.changes.value import Failed
-from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion, StartingUnit
+from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion
 from pcmklog.incidents.comparisons.last_lines import (
     ROUNDING_S,
     pair_other_values,
@@ -18,14 +18,13 @@ from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.actions.packages import read_versions
-from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
+from pcmklog.state.host.boots.starting_units import StartingUnit, list_starting_units
+from pcmklog.state.host.boots.units import CONTROLLED, UnitChange
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 
 RUNNING_S = 900.0  # before a failure, in which a running service shows what it usually logs
-UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on its end was lost
 MAX_VALUES, MAX_VERSIONS, MAX_UNITS = 2, 3, 2
 DISTRIBUTION = "distribution"
 PLATFORM = ("pacemaker", "corosync", "resource-agents", "kernel")
@@ -124,40 +123,13 @@ def _make_version(name: str, failed: str, good: str) -> OtherVersion:
     return OtherVersion(name, *upstream)
 
 
-def list_starting_units(store: Store, failed: Failed, own_names: Sequence[str]) -> list[StartingUnit]:
-    """Return the units that systemd had begun to start before a failure, and had not finished starting."""
-    since, until = failed.at - UNIT_START_S, failed.at + UNIT_START_S
-    is_after_boot = False
-    for boot in list_boot_spans(store, failed.node):
-        if boot.began <= failed.at:
-            is_after_boot = boot.began > since
-            since = max(since, boot.began - ROUNDING_S)
-        else:
-            until = min(until, boot.began)
-    steps = [step for step in read_unit_changes(store, failed.node, since, until) if not _is_own(step, own_names)]
-    late = _find_late_ends(steps, failed.at) if is_after_boot else ()
-    return [*_pair_unit_steps(steps, failed.at), *late][:MAX_UNITS]
-
-
-def _find_late_ends(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
-    """Yield the units whose first line is the end of their start.  They began before the logger of that boot did."""
-    first = {step.name: step for step in reversed(steps)}
-    for step in steps:
-        if step is first[step.name] and step.action == "finished" and step.ts > at:
-            yield StartingUnit(step.name, step.node, None, step.ts, step.proof)
+def select_starting_units(store: Store, failed: Failed, own_names: Sequence[str]) -> list[StartingUnit]:
+    """Return the first of the site's units that systemd was still starting at a failure."""
+    units = list_starting_units(store, failed.node, failed.at)
+    return [unit for unit in units if not _is_own(unit.step, own_names)][:MAX_UNITS]
 
 
 def _is_own(step: UnitChange, own_names: Sequence[str]) -> bool:
     """Return whether a unit belongs to the operating system, to the cluster, or to the resource itself."""
     is_of_cluster = CONTROLLED.search(step.description) is not None
     return step.is_base_system or is_of_cluster or step.name.removesuffix(".service") in own_names
-
-
-def _pair_unit_steps(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
-    last = {step.name: step for step in steps if step.ts <= at}
-    for name, start in last.items():
-        end = next((step for step in steps if step.name == name and step.ts > at), None)
-        # Without a later line, the unit may have started long ago in a gap of the log.
-        if start.action == "starting" and end is not None and end.action != "starting":
-            finished = end.ts if end.action in ("started", "finished", "deactivated") else None
-            yield StartingUnit(name, start.node, start.ts, finished, start.proof)

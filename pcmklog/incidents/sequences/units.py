@@ -1,18 +1,30 @@
 """Select the units of the host that a step table shows next to a failure, the most relevant one first."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.incidents.claims.concluded import UnitOutOfOrder, UnitStartedLate
+from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.model import Line
+from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names
+from pcmklog.state.host.boots.boot_spans import BOOT_S, SLACK_S, list_boot_spans
+from pcmklog.state.host.boots.sequence_steps import list_host_steps
+from pcmklog.state.host.boots.starting_units import list_starting_units
+from pcmklog.state.host.boots.unit_times import SequenceUnits, UnitTimes
+from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
-Overlap = Literal["starting", "unready", "not started", "stopped", "still running"]
+__all__ = ["Overlap", "SequenceFailure", "ShownUnit", "UnitTimes", "select_units"]
+
+Overlap = Literal["starting", "queued", "late", "unready", "not started", "stopped", "still running"]
 """The state of a unit at a failure.
 
 starting       systemd had not finished starting it
-unready        systemd had reported it as started, but it became ready only afterwards
+queued         systemd began to start it only afterwards, in the same boot
+late           systemd finished starting it after the operation had begun, but before the operation failed
+unready        systemd had reported it as started, but it became ready only after the operation had begun
 not started    the boot left it out
 stopped        systemd had begun to stop it while the resource was running
 still running  it used the resource, and had not been stopped yet
@@ -25,20 +37,6 @@ class SequenceFailure(NamedTuple):
     at: float
     began: float
     resource: str = ""
-
-
-class UnitTimes(NamedTuple):
-    """The start or stop of a unit in one sequence.  `proof` is the line of `done`, or else that of `began`.
-
-    `ready` is when the unit's own messages show it to be ready, if that was later than `done`.
-    """
-
-    began: float | None
-    done: float | None
-    proof: int | Line
-    ready: float | None = None
-    ready_proof: int | Line | None = None
-    has_failed: bool = False
 
 
 class ShownUnit(NamedTuple):
@@ -64,4 +62,106 @@ def select_units(
     incident: IncidentReport | None,
 ) -> list[ShownUnit]:
     """Return the units that a proven cause names, and then those that were starting or stopping at the failure."""
-    return []
+    own = SequenceUnits(store, failing, failure.began)
+    needs = [need for need in list_needs(incident) if _is_proven_in(need, own)] if incident else []
+    if not (needs or own.times):
+        return []
+    others = [SequenceUnits(store, sequence, sequence.ended) for sequence in good]
+    overlaps = dict(_list_late_units(own, failure) if own.is_startup else _list_stopped_units(own, failure))
+    causes = {unit.name: unit for unit in (_show_cause(need, [own, *others], overlaps) for need in needs)}
+    named = {name for need in needs for name in list_unit_names(store, need)}
+    candidates = [name for name in overlaps if name not in named and not own.steps[name].is_base_system]
+    return [
+        *causes.values(),
+        *(ShownUnit(name, overlaps[name], _map_times([own, *others], name)) for name in candidates),
+    ]
+
+
+def _is_proven_in(need: NeededUnit, units: SequenceUnits) -> bool:
+    claim = need.claim
+    is_inside = claim.node == units.sequence.node and claim.at is not None and units.since <= claim.at <= units.until
+    return claim.role == "cause" and is_inside and not (need.is_holder and units.is_startup)
+
+
+def _show_cause(need: NeededUnit, columns: Sequence[SequenceUnits], overlaps: Mapping[str, Overlap]) -> ShownUnit:
+    """Return a unit or a storage layer that a cause names.  If systemd does not log its job, the cause has its line."""
+    own, claim = columns[0], need.claim
+    logged = next((name for name in sorted(list_unit_names(own.store, need)) if name in own.times), need.unit)
+    name = need.name_step(own.sequence) if need.layer else need.unit
+    times = _map_layer_times(columns, name) if need.layer else _map_times(columns, logged)
+    overlap: Overlap = overlaps.get(logged, "starting" if own.is_startup else "stopped")
+    proof = next(iter(claim.evidence), None)
+    if need.was_never_started:
+        overlap = "not started"
+        times.pop(own.sequence.id, None)
+    elif need.is_holder:
+        overlap = "still running"
+    elif isinstance(claim, UnitStartedLate) and claim.how == "unready" and own.sequence.id in times:
+        overlap = "unready"
+        times[own.sequence.id] = times[own.sequence.id]._replace(ready=claim.at, ready_proof=proof)
+    elif proof is not None:
+        times.setdefault(own.sequence.id, UnitTimes(None, claim.at, proof))
+    provides = claim.thing if isinstance(claim, UnitOutOfOrder) else ""
+    return ShownUnit(name, overlap, times, is_cause=True, provides=provides)
+
+
+def _map_times(columns: Sequence[SequenceUnits], name: str) -> dict[int, UnitTimes]:
+    """Return the times of a unit in the failing sequence, which is the first, and in the others."""
+    own = columns[0].times.get(name)
+    for units in columns[1:] if own and own.ready else ():
+        units.add_readiness(name)
+    return {units.sequence.id: units.times[name] for units in columns if name in units.times}
+
+
+def _map_layer_times(columns: Sequence[SequenceUnits], name: str) -> dict[int, UnitTimes]:
+    return {
+        units.sequence.id: UnitTimes(step.since, step.ts, step.proof)
+        for units in columns
+        for step in list_host_steps(units.store, units.sequence)
+        if step.step == name and step.proof is not None
+    }
+
+
+def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator[tuple[str, Overlap]]:
+    """Yield the services and mounts that were not ready when the failed operation began."""
+    store, node = units.store, units.sequence.node
+    starting = {unit.step.name for unit in list_starting_units(store, node, failure.at)}
+    boots = list_boot_spans(store, node, units.since, units.until)
+    boot_ended = min((boot.ended for boot in boots if boot.is_exact), default=failure.at + BOOT_S if boots else -inf)
+    ends = {name: times.done for name, times in units.times.items() if times.done is not None}
+    restarts = store.events("unit.restart_scheduled", node=node)
+    restarted = {event.fields.get("unit") for event in restarts if units.since <= (event.ts or inf) <= units.until}
+    for name, times in [*units.times.items()]:
+        step = units.steps[name]
+        if not _is_of_host(store, step, (".service", ".mount")):
+            continue
+        is_of_boot = times.first <= max(boot_ended, failure.began) or name in restarted
+        is_unfinished = times.done is None or times.done > failure.at
+        if is_unfinished and (name in starting or (times.began is None and is_of_boot)):
+            yield name, "starting"
+        elif times.first > failure.at:
+            # A queued job begins when another one ends.  A timer or an administrator starts a unit at any time.
+            has_waited = any(0 <= times.first - ts <= SLACK_S for other, ts in ends.items() if other != name)
+            if (is_of_boot and has_waited) or name in restarted:
+                yield name, "queued"
+        elif times.done is None or times.has_failed:
+            continue
+        elif failure.began < times.done <= failure.at and is_of_boot:
+            yield name, "late"
+        elif times.done <= failure.began and not step.is_base_system:
+            units.add_readiness(name)
+            if (units.times[name].ready or -inf) > failure.began:
+                yield name, "unready"
+
+
+def _list_stopped_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator[tuple[str, Overlap]]:
+    """Yield the services, mounts and scopes that systemd had begun to stop at the failure."""
+    for name, times in units.times.items():
+        if times.first <= failure.at and _is_of_host(units.store, units.steps[name], (".service", ".mount", ".scope")):
+            yield name, "stopped"
+
+
+def _is_of_host(store: Store, step: UnitChange, kinds: tuple[str, ...]) -> bool:
+    """Return whether a unit has one of some kinds, and belongs neither to the cluster nor to a resource."""
+    is_of_kind = not step.unit or step.unit.endswith(kinds)
+    return is_of_kind and (step.is_base_system or is_foreign(store, step, None))

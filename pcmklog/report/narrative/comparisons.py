@@ -23,8 +23,9 @@ from pcmklog.words import NOBODY, clock, format_iso
 
 if TYPE_CHECKING:
     from pcmklog.incidents.comparisons.changes.value import LoggedError
-    from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion, StartingUnit
+    from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion
     from pcmklog.incidents.incident_report import IncidentReport
+    from pcmklog.state.host.boots.starting_units import StartingUnit
     from pcmklog.state.host.logs.records import LogLine
 
 MAX_DIFFERING_LINES = 2
@@ -117,16 +118,17 @@ def _pair_versions(version: OtherVersion) -> ComparedValue:
 
 
 def _describe_unit(report: IncidentReport, unit: StartingUnit) -> Prose:
+    step = unit.step
     if unit.began is None:
         template = "After the boot of `<node>`, `<unit>` did not finish starting until <ended>"
-        end = say(template, unit=unit.name, node=unit.node, ended=clock(unit.finished))
-        return add_citation(end, report.read_line(unit.proof))
-    state = say("`<unit>` was still starting on `<node>` at the time of the failure", unit=unit.name, node=unit.node)
+        end = say(template, unit=step.name, node=step.node, ended=clock(unit.finished))
+        return add_citation(end, report.read_line(step.proof))
+    state = say("`<unit>` was still starting on `<node>` at the time of the failure", unit=step.name, node=step.node)
     if unit.finished is None:
         times = say("Its start began at <began>", began=clock(unit.began))
     else:
         times = say("Its start lasted from <began> to <ended>", began=clock(unit.began), ended=clock(unit.finished))
-    return join_sentences([state, add_citation(times, report.read_line(unit.proof))])
+    return join_sentences([state, add_citation(times, report.read_line(step.proof))])
 
 
 def name_difference(lead: Lead) -> Prose:

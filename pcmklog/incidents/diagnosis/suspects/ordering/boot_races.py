@@ -16,10 +16,10 @@ from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_survey import EARLY_S, WINDOW_S, UnitText
+from pcmklog.state.host.boots.unit_times import READY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
 
-READY_S = 300.0  # after its start, in which a unit may still be getting ready
 FALSE_START_S = 30.0  # after a start, in which a failure shows that the service never worked
 SETTLED_S = 5.0  # after a unit is ready, in which an operation that had begun before may still fail
 

@@ -1,0 +1,68 @@
+"""Find the units that systemd was still starting at a time."""
+
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.state.host.boots.boot_history import read_boot_history
+from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
+from pcmklog.state.host.boots.unit_survey import EARLY_S
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.store import Store
+
+UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on its end was lost
+
+
+class StartingUnit(NamedTuple):
+    """An unfinished start with its first `step` and the step that ended it.  A time is None if no line shows it."""
+
+    step: UnitChange
+    end: UnitChange | None
+
+    @property
+    def began(self) -> float | None:
+        return self.step.ts if self.step.action == "starting" else None
+
+    @property
+    def finished(self) -> float | None:
+        return self.end.ts if self.end and self.end.action in ("started", "finished", "deactivated") else None
+
+
+def find_start_range(store: Store, node: str, at: float) -> tuple[float, float]:
+    """Return the time range around a time in which units may have started.  It extends into no other boot."""
+    boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
+    since = max((ts for ts in boots if ts <= at), default=-inf)
+    until = min((ts for ts in boots if ts > at), default=inf)
+    return max(since, at - UNIT_START_S), min(until, at + UNIT_START_S)
+
+
+def list_starting_units(store: Store, node: str, at: float) -> list[StartingUnit]:
+    """Return the units and mounts that systemd had begun to start before a time, and had not finished starting."""
+    since, until = find_start_range(store, node, at)
+    steps = read_unit_changes(store, node, since, until, with_mounts=True)
+    if since <= at - UNIT_START_S:
+        # Without a later line, the unit may have started long ago in a gap of the log.
+        return [unit for unit in _pair_steps(steps, at) if unit.end]
+    has_boot_ended = any(boot.is_exact for boot in list_boot_spans(store, node, since, at))
+    return [*(unit for unit in _pair_steps(steps, at) if unit.end or not has_boot_ended), *_find_late_ends(steps, at)]
+
+
+def _pair_steps(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
+    last = {step.name: step for step in steps if step.ts <= at}
+    started = {step.name: step.ts for step in steps if step.ts <= at and step.action == "started"}
+    following = {step.name: step for step in reversed(steps) if step.ts > at}
+    for name, step in last.items():
+        end = following.get(name)
+        is_restarted = end is not None and end.action == "starting"
+        # Old versions of systemd log "Starting" just after "Started" for a unit that is ready at once.
+        is_reversed = step.ts - started.get(name, -inf) <= SLACK_S
+        if step.action == "starting" and not (is_restarted or is_reversed):
+            yield StartingUnit(step, end)
+
+
+def _find_late_ends(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
+    """Yield the units whose first line is the end of their start.  They began before the logger of that boot did."""
+    first = {step.name: step for step in reversed(steps)}
+    for step in steps:
+        if step is first[step.name] and step.action == "finished" and step.ts > at:
+            yield StartingUnit(step, step)
