@@ -142,7 +142,7 @@ def format_exact_duration(length: float | None) -> str:
 
 def format_count(number: int, noun: str) -> str:
     """Format a number with its noun: `1 line`, `2,048 lines`."""
-    plural = noun[:-1] + "ies" if noun.endswith("y") else noun + "s"
+    plural = noun[:-1] + "ies" if noun.endswith("y") else noun + ("es" if noun.endswith("ss") else "s")
     return f"{number:,} {noun if number == 1 else plural}"
 
 

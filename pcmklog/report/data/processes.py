@@ -8,14 +8,16 @@ from pcmklog.state.sequences.processes import NumberedRun, number_runs
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
-MOST = 600  # lives; of more, those that did not end well
+MOST = 600  # runs in a report; the last run of each daemon is preferred, and then the runs that did not end well
 
 
 def list_processes(store: Store, ids: Collection[int] | None = None) -> list[Section]:
     """Return the report key `processes`: the runs of daemons, or those with these `ids`, and their parents."""
-    runs = [row.run for row in number_runs(store) if ids is None or row.run.id in ids]
-    chosen = sorted(runs, key=lambda run: run.how in ("running", "stopped"))[:MOST]
-    kept = {number for run in chosen for number in (run.id, run.forked_by)}
+    if ids is None:
+        chosen = sorted(number_runs(store), key=lambda row: (row.number < row.total, row.run.how == "stopped"))[:MOST]
+    else:
+        chosen = [row for row in number_runs(store) if row.run.id in ids]
+    kept = {number for row in chosen for number in (row.run.id, row.run.forked_by)}
     rows = [row for row in number_runs(store) if row.run.id in kept]
     proofs = [coalesce(row.run.ended_event, row.run.began_event, row.run.last_event) for row in rows]
     places = store.places(proofs)

@@ -1,6 +1,8 @@
-"""The daemons of a node as a tree for the eye: children beneath their parent, incarnations behind each other."""
+"""The process tree of each node.  Children are below their parent, and a respawn loop is folded into one row."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
@@ -8,8 +10,9 @@ from pcmklog.report.facts import Row
 from pcmklog.words import natural
 
 WELL = frozenset({"running", "stopped"})
+SHORTEST_LOOP = 3  # runs of a daemon that end unasked, one after another
 MOST = 60
-"""Processes of one node that are drawn; of more, those that did not end well stay."""
+"""The rows of one node that are drawn.  If a node has more, the branches with a failure are preferred."""
 
 OPEN = 6
 """Nodes whose processes stand open."""
@@ -26,13 +29,24 @@ ENDS = {
 
 
 class ProcessBranch(NamedTuple):
-    """A process, how it ended, and its children; `again` is set if it replaced an earlier run."""
+    """A process, how it ended, and its children.  In a respawn loop, the first process stands for all runs."""
 
     process: Row
     end: str
     well: bool
-    again: bool
     children: tuple[ProcessBranch, ...]
+    size: int  # the number of processes in the branch, including the folded ones
+
+    @property
+    def again(self) -> bool:
+        """Whether the process replaced an earlier run of its daemon."""
+        return bool((self.process.get("run") or 1) > 1)
+
+    def walk(self, depth: int = 0) -> Iterator[tuple[int, ProcessBranch]]:
+        """Yield this branch and all branches below it, each with its depth."""
+        yield depth, self
+        for child in self.children:
+            yield from child.walk(depth + 1)
 
 
 class ProcessTree(NamedTuple):
@@ -53,8 +67,7 @@ def build_process_trees(report: Row, most: int = MOST) -> list[ProcessTree]:
     by_node: dict[str, list[Row]] = {}
     for row in facts.get_rows(report, "processes"):
         by_node.setdefault(str(row.get("node")), []).append(row)
-    named = sorted(by_node.items(), key=lambda item: natural(item[0]))
-    return [ProcessTree(node, _tree(_most(rows, most)), max(0, len(rows) - most)) for node, rows in named]
+    return [_build_tree(node, by_node[node], most) for node in sorted(by_node, key=natural)]
 
 
 def split_visible_trees(found: Sequence[ProcessTree]) -> tuple[list[ProcessTree], list[ProcessTree]]:
@@ -69,40 +82,58 @@ def _all_well(branch: ProcessBranch) -> bool:
     return branch.well and all(map(_all_well, branch.children))
 
 
-def _most(rows: Sequence[Row], most: int) -> list[Row]:
-    if len(rows) <= most:
-        return list(rows)
-    order = sorted(range(len(rows)), key=lambda place: rows[place].get("how") in WELL)
-    return [rows[place] for place in sorted(order[:most])]
-
-
-def _tree(rows: Sequence[Row]) -> tuple[ProcessBranch, ...]:
+def _build_tree(node: str, rows: Sequence[Row], most: int) -> ProcessTree:
+    """Build the tree of a node.  Only whole branches are left out, so that no child loses its parent."""
     known = {row.get("id") for row in rows}
-    below: dict[object, list[Row]] = {}
+    below: dict[object, dict[object, list[Row]]] = {}  # by parent and role
     for row in rows:
-        parent = row.get("parent")
-        below.setdefault(parent if parent in known and parent != row.get("id") else None, []).append(row)
-    return tuple(_branches(None, below))
+        parent = row.get("parent") if row.get("parent") in known else None
+        below.setdefault(parent, {}).setdefault(row.get("role") or row.get("daemon"), []).append(row)
+    branches = [*_list_branches(None, below)]
+    excess = sum(1 for branch in branches for _ in branch.walk()) - most
+    for branch in sorted(branches, key=lambda branch: (not _all_well(branch), branch.process.get("how") == "running")):
+        if excess > 0 and len(branches) > 1:
+            branches.remove(branch)
+            excess -= len([*branch.walk()])
+    return ProcessTree(node, tuple(branches), len(rows) - sum(branch.size for branch in branches))
 
 
-def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int = 0) -> Iterator[ProcessBranch]:
-    """Incarnations of one daemon stand together, in the order of their first."""
-    rows = below.get(parent, ())
-    first: dict[object, int] = {}
-    for place, row in enumerate(rows):
-        first.setdefault(row.get("role") or row.get("daemon"), place)
-    ordered = sorted(enumerate(rows), key=lambda each: (first[each[1].get("role") or each[1].get("daemon")], each[0]))
-    for _, row in ordered:
-        children = tuple(_branches(row.get("id"), below, depth + 1)) if depth < 5 else ()
-        yield ProcessBranch(
-            row, describe_exit(row), row.get("how") in WELL or _well_exit(row), (row.get("run") or 1) > 1, children
-        )
+def _list_branches(parent: object, below: Mapping[object, Mapping[object, Sequence[Row]]]) -> Iterator[ProcessBranch]:
+    """Yield the children of a process.  The runs of one daemon follow each other."""
+    for rows in below.get(parent, {}).values():
+        branches = (_build_branch(row, tuple(_list_branches(row["id"], below))) for row in rows)
+        for (is_unasked, _), group in groupby(branches, key=_classify_run):
+            runs = [*group]
+            yield from [_fold_loop(runs)] if is_unasked and len(runs) >= SHORTEST_LOOP else runs
+
+
+def _build_branch(row: Row, children: tuple[ProcessBranch, ...]) -> ProcessBranch:
+    is_well = row.get("how") in WELL or (row.get("how") == "exited" and row.get("status") == 0)
+    return ProcessBranch(row, describe_exit(row), is_well, children, 1 + sum(child.size for child in children))
+
+
+def _classify_run(branch: ProcessBranch) -> tuple[bool, object]:
+    """Return whether a run ended unasked, and how its children ended.  A fold must not hide a child that differs."""
+    children = [(child.process.get("daemon"), _name_end(child.process), child.size) for child in branch.children]
+    return branch.process.get("how") not in WELL, children
+
+
+def _fold_loop(runs: Sequence[ProcessBranch]) -> ProcessBranch:
+    first, *repeats = runs
+    until = wording.format_timestamp(repeats[-1].process.get("ended"), first.process.get("ended"))
+    ends = Counter(_name_end(run.process) for run in repeats)
+    if [*ends] == [_name_end(first.process)]:
+        end = f"{first.end}, and {len(repeats):,} more times until {until}"
+    else:
+        counted = ", ".join(f"{number} {how}" for how, number in ends.items())
+        end = f"{first.end}, then {len(repeats):,} more runs until {until} ({counted})"
+    return first._replace(end=end, well=all(run.well for run in runs), size=sum(run.size for run in runs))
 
 
 def describe_exit(row: Row) -> str:
     """Describe how a process ended: `killed by signal 9 at 07:00:00.240`."""
     how = _name_end(row)
-    if not row.get("ended"):
+    if not row.get("ended") or row.get("how") == "unknown":
         return how
     when = wording.format_timestamp(row["ended"], row.get("began"))
     return f"{how} after {when}" if row.get("how") == "lost" else f"{how} at {when}"
@@ -121,7 +152,3 @@ def _name_end(row: Row) -> str:
     if how == "stopped" and row.get("parent") is None and not row.get("stopping"):
         return "stopped"  # its own lines on that may be missing
     return ENDS.get(how, "end not known")
-
-
-def _well_exit(row: Row) -> bool:
-    return row.get("how") == "exited" and row.get("status") == 0
