@@ -25,7 +25,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.endings import correct_endings, end_failed_start, is_in_gap
 from pcmklog.state.sequences.last_words import end_by_last_words
 from pcmklog.state.sequences.lookalikes import mark_lookalikes
-from pcmklog.state.sequences.model import get_child_order, is_version_in, load_stack_model, version_key
+from pcmklog.state.sequences.model import load_stack_model
 from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
 from pcmklog.state.sequences.reconstruct import reconstruct_sequences
 from pcmklog.state.sequences.relevant_events import select_relevant_events
@@ -33,8 +33,6 @@ from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.state.sequences.tables import TableWriter
 from pcmklog.state.sequences.unlogged_stops import end_unlogged_stops
 from pcmklog.store import Store
-
-__all__ = ["derive_sequences", "get_child_order", "is_version_in", "version_key"]
 
 
 def derive_sequences(store: Store) -> None:

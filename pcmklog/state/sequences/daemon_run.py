@@ -109,6 +109,11 @@ def read_runs(store: Store) -> tuple[DaemonRunRow, ...]:
     return tuple(map(DaemonRunRow._make, store.table("life")))
 
 
+def get_time(event: Event) -> float:
+    """Return the time of an event that is known to have one."""
+    return event.ts or 0.0
+
+
 def parse_boot_duration(duration: str) -> float:
     """Return the seconds of a boot from systemd's `1min 2.5s (kernel) + 3s (userspace) = 1min 5.5s.` or `692ms`."""
     total = duration.rsplit("=", 1)[-1]

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun, EndSign
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun, EndSign, get_time
 from pcmklog.state.sequences.gaps import Gap
 from pcmklog.state.sequences.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
 from pcmklog.store import Store
@@ -54,7 +54,7 @@ def end_failed_start(store: Store, node: str, runs: Sequence[DaemonRun]) -> None
     if run.began is None or run.last is None or run.last - run.began > BRIEF_S:
         return
     for event in store.events(*FAILURE_KINDS, node=node):
-        if 0 < _get_time(event) - run.last <= STARTUP_S and name_service(event) == "Pacemaker" and is_severe(event):
+        if 0 < get_time(event) - run.last <= STARTUP_S and name_service(event) == "Pacemaker" and is_severe(event):
             run.how, run.ended = "failed", run.last
             run.events["ended"] = event.id
             return
@@ -97,11 +97,11 @@ class _MessagingLog(NamedTuple):
         """Return whether the Corosync that its clients lost at this time went on to log."""
         place = bisect_right(self.starts, ts)
         following = self.starts[place] if place < len(self.starts) else inf
-        for place in range(bisect_left(self.events, ts - TIMESTAMP_S, key=_get_time), len(self.events)):
+        for place in range(bisect_left(self.events, ts - TIMESTAMP_S, key=get_time), len(self.events)):
             event = self.events[place]
-            if _get_time(event) >= following:
+            if get_time(event) >= following:
                 return False
-            if _get_time(event) > ts + TIMESTAMP_S / 10 or event.kind in ALIVE_KINDS:
+            if get_time(event) > ts + TIMESTAMP_S / 10 or event.kind in ALIVE_KINDS:
                 return True
         return False
 
@@ -121,10 +121,6 @@ def _end_messaging(run: DaemonRun, runs: Sequence[DaemonRun], log: _MessagingLog
         if run.how in ("running", "lost"):
             run.end(event, "killed", sign=EndSign.CLIENTS)
             return
-
-
-def _get_time(event: Event) -> float:
-    return event.ts or 0.0
 
 
 def _end_mcp(runs: Sequence[DaemonRun], event: Event) -> None:

@@ -14,6 +14,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
+from pcmklog.state.sequences.daemon_run import get_time
 from pcmklog.state.sequences.run_tracker import START_KINDS
 from pcmklog.store import Store
 
@@ -78,7 +79,9 @@ def _find_syslog_restarts(store: Store) -> Iterator[int]:
     roles = _list_cluster_roles()
     # Before the first line of a cluster daemon it makes no difference.
     restarts = [
-        pair for pair in restarts if load_event_times(store)[pair[1].node or ""].last(roles, _time(pair[1])) is not None
+        pair
+        for pair in restarts
+        if load_event_times(store)[pair[1].node or ""].last(roles, get_time(pair[1])) is not None
     ]
     if not restarts:
         return
@@ -102,7 +105,7 @@ def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
     for before in store.rows(BEFORE_MARKERS, [*markers]):
         marker = markers[before.id]
         other = None if before.ts is None else logged.after(marker.node or "", before.ts)
-        if before.is_last or (other and other.ts < _time(marker) - SAME_START_S) or signs.has_survivor(marker):
+        if before.is_last or (other and other.ts < get_time(marker) - SAME_START_S) or signs.has_survivor(marker):
             yield marker.id
 
 
@@ -113,7 +116,7 @@ def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Ev
         if event.kind == STOPPED:
             stop, last_start = event, None
             continue
-        if last_start is not None and _time(event) - _time(last_start) > SAME_START_S:
+        if last_start is not None and get_time(event) - get_time(last_start) > SAME_START_S:
             stop = None
         last_start = event
         yield stop, event
@@ -131,10 +134,10 @@ class _BootDetector:
 
     def is_boot(self, stop: Event | None, start: Event) -> bool:
         """Return whether the machine came up with this start."""
-        node, at = start.node or "", _time(start)
-        if self._kernel_boots.has(node, max(at - BOOT_S, _time(stop) if stop else 0.0), at + SAME_START_S):
+        node, at = start.node or "", get_time(start)
+        if self._kernel_boots.has(node, max(at - BOOT_S, get_time(stop) if stop else 0.0), at + SAME_START_S):
             return True
-        if (stop is not None and at - _time(stop) <= MIN_REBOOT_S) or self.has_survivor(start):
+        if (stop is not None and at - get_time(stop) <= MIN_REBOOT_S) or self.has_survivor(start):
             return False
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
@@ -146,14 +149,12 @@ class _BootDetector:
         survivor = self._survivors.get(start.id)
         if survivor is None:
             return False
-        fresh = self._daemon_starts.between([start.node or ""], _time(start) - SAME_START_S, survivor.ts + TIMESTAMP_S)
+        fresh = self._daemon_starts.between(
+            [start.node or ""], get_time(start) - SAME_START_S, survivor.ts + TIMESTAMP_S
+        )
         return not any(event.ts <= survivor.ts or event.pid == survivor.pid for event in fresh)
 
 
 def _list_cluster_roles() -> list[str]:
     names = (name for name in daemons.get_roles() if daemons.get_family(name) in CLUSTER_FAMILIES)
     return sorted({daemons.get_role(name) for name in names} - {"", "init_script"})
-
-
-def _time(event: Event) -> float:
-    return event.ts or 0.0

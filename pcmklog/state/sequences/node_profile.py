@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pcmklog.database.rows import sort_rows
 from pcmklog.model import Event
 from pcmklog.state.sequences import stack_detection
-from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun, get_time
 from pcmklog.state.sequences.stack_detection import (
     ConfiguredStack,
     StackMarkers,
@@ -121,12 +121,8 @@ def _group_by_component(events: Sequence[Event]) -> list[list[Event]]:
 
 def _select_during(run: DaemonRun, events: Sequence[Event]) -> Sequence[Event]:
     """Return the events, which are in order of time, that were logged in a run or within a second of it."""
-    low = 0 if run.began is None else bisect_left(events, run.began - 1, key=_get_time)
-    return events[low : None if run.ended is None else bisect_right(events, run.ended + 1, key=_get_time)]
-
-
-def _get_time(event: Event) -> float:
-    return event.ts or 0.0
+    low = 0 if run.began is None else bisect_left(events, run.began - 1, key=get_time)
+    return events[low : None if run.ended is None else bisect_right(events, run.ended + 1, key=get_time)]
 
 
 def _find_releases(known: NodeProfile, store: Store, node: str, events: Sequence[Event]) -> None:

@@ -14,7 +14,7 @@ from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.authors import RunAuthors
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_int
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, get_time, parse_int
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
 from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
@@ -188,28 +188,24 @@ def _match_steps(
     goal = _find_goal(sequence, models) if sequence.kind == "startup" else None
     trail = LATE_STEPS_S if goal is not None and goal.layer == MESSAGING else 0.0
     done: float | None = None
-    for event in events[bisect_left(events, low, key=_get_time) : bisect_right(events, high, key=_get_time)]:
-        if done is not None and _get_time(event) > done + trail:
+    for event in events[bisect_left(events, low, key=get_time) : bisect_right(events, high, key=get_time)]:
+        if done is not None and get_time(event) > done + trail:
             break
         if authors.is_from_other_run(event, sequence.runs):
             continue
         for model in models:
             if (done is not None and not (trail and model.late)) or not _is_step(model, event, sequence):
                 continue
-            if model.layer != MESSAGING and _get_time(event) % 1 and not turn[0] <= _get_time(event) <= turn[1]:
+            if model.layer != MESSAGING and get_time(event) % 1 and not turn[0] <= get_time(event) <= turn[1]:
                 continue
             sequence.steps.append(
-                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), _get_time(event), event.id)
+                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), get_time(event), event.id)
             )
             if done is None and goal is not None and model.step == goal.step:
-                done = _get_time(event)
+                done = get_time(event)
             break
     if done is not None:
         sequence.ended = max(done, sequence.began)
-
-
-def _get_time(event: Event) -> float:
-    return event.ts or 0.0
 
 
 def _find_goal(sequence: SequenceDraft, models: Sequence[StepModel]) -> StepModel | None:

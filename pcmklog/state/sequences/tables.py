@@ -1,32 +1,15 @@
 """Write daemon runs and sequences into the tables of `sql/sequences.sql`."""
 
 from collections.abc import Iterable, Sequence
+from dataclasses import fields
 from itertools import count
 
 from pcmklog.model import Event
-from pcmklog.state.sequences.daemon_run import DaemonRun
+from pcmklog.state.sequences.daemon_run import DaemonRun, DaemonRunRow
 from pcmklog.state.sequences.draft import SequenceDraft
 from pcmklog.store import Store
 
-RUN_COLUMNS = (
-    "id",
-    "node",
-    "daemon",
-    "role",
-    "pid",
-    "parent",
-    "forked_by",
-    "adopted",
-    "began",
-    "ready",
-    "stopping",
-    "ended",
-    "how",
-    "status",
-    "signal",
-    "version",
-    "last",
-)
+RUN_COLUMNS = [field.name for field in fields(DaemonRun) if field.name in DaemonRunRow._fields]
 
 
 class TableWriter:
@@ -52,8 +35,8 @@ class TableWriter:
                 for name in ("began", "ready", "stopping", "ended", "refused", "adopted")
             }
             plain = {name: getattr(run, name) for name in RUN_COLUMNS}
-            ending = {"replaced": run.replaced, "end_sign": run.end_sign and run.end_sign.value}
-            self.add_row("life", **plain, **named, last_event=run.last_event, stack=stack_of.get(run.id), **ending)
+            plain["end_sign"] = run.end_sign and run.end_sign.value
+            self.add_row("life", **plain, **named, stack=stack_of.get(run.id))
 
     def add_boots(self, node: str, boots: Iterable[tuple[Event, float | None, int | None]]) -> None:
         """Add the boots in the middle of a node's log, each with the last line before it."""
@@ -79,27 +62,9 @@ class TableWriter:
                 mcp=next((run.id for run in sequence.runs if run.role == "mcp"), None),
             )
             for n, step in enumerate(sequence.steps):
-                self.add_row(
-                    "step",
-                    sequence=number,
-                    n=n,
-                    step=step.step,
-                    daemon=step.daemon,
-                    pid=step.pid,
-                    ts=step.ts,
-                    event=step.event,
-                )
+                self.add_row("step", sequence=number, n=n, **vars(step))
             for n, deviation in enumerate(sequence.deviations):
-                self.add_row(
-                    "deviation",
-                    sequence=number,
-                    n=n,
-                    kind=deviation.kind,
-                    step=deviation.step,
-                    after=deviation.after,
-                    seconds=deviation.seconds,
-                    event=deviation.event,
-                )
+                self.add_row("deviation", sequence=number, n=n, **deviation._asdict())
 
     def finish(self) -> None:
         """Write all rows."""

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.analyze import load
 from pcmklog.pipeline import examine
-from pcmklog.state.sequences import get_child_order, is_version_in, version_key
+from pcmklog.state.sequences.model import get_child_order, is_version_in, version_key
 from pcmklog.state.sequences.relevant_events import select_relevant_events
 from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.store import Store
