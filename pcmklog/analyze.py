@@ -234,20 +234,25 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
 def compare(paths: Paths, names: tuple[str, str] | None = None, **options: Unpack[Options]) -> dict[str, Any]:
     """Compare two bundles, or the two startups or shutdowns of one bundle whose ids are `names`."""
     paths = list_paths(paths)
-    if len(paths) != (1 if names else 2):
+    if not names and len(paths) != 2:
         raise PcmklogError(
             "Name two bundles, or one bundle with --sequence and --with to compare two of its startups or shutdowns."
         )
     from pcmklog import compare as compares
     from pcmklog import pipeline
 
+    if names:  # all paths together are one bundle, such as the sosreports of a cluster
+        done, report = _examine_with_report(paths, options)
+        clean, found = _redactor_for(done, options), compares.sequences(report, *names)
+        found |= compares.tabulate_sequences(done, report, *names)
+        return clean(found) if clean else found
     sides, cleaners = [], []
     for path in paths:
         done = _run_pipeline([path], **options)
         clean = _redactor_for(done, options)
         sides.append(compares.side(pipeline.assemble_report(done, clean, stories=False), done.store))
         cleaners += [clean] if clean else []
-    found = compares.sequences(sides[0].report, *names) if names else compares.compare(*sides)
+    found = compares.compare(*sides)
     for clean in cleaners:  # values of the configuration come as they are, else secrets that differ would look alike
         found = clean(found)
     return found
@@ -264,6 +269,16 @@ def sequences(
     with closing(done.store):
         found, clean = ask_sequences(done, report, name, wanted), _redactor_for(done, options)
         return clean(found) if clean else found
+
+
+def answer_sequences(done: Examined, name: str | None, options: Options) -> dict[str, Any]:
+    """Return the same for a bundle that has already been examined."""
+    from pcmklog import pipeline
+    from pcmklog.query.sequences.answer import ask_sequences
+
+    report, _ = pipeline.assemble_in_steps(done, None, stories=False)
+    found, clean = ask_sequences(done, report, name), _redactor_for(done, options)
+    return clean(found) if clean else found
 
 
 def _examine_with_report(paths: Paths, options: Options) -> tuple[Examined, Report]:

@@ -16,14 +16,19 @@ from rich.text import Text
 
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
-from pcmklog.report import facts, wording
+from pcmklog.query.examined import Examined
+from pcmklog.query.sequences.answer import describe_tables
+from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
+from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.data.settings_matrix import TOLD
+from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.markdown.markup import format_table as as_table
 from pcmklog.report.sequences.comparison import compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence, list_marked_sequences
+from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, shown_in
 
@@ -103,11 +108,20 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
     return {"schema": "pcmklog.compare/1", "a": head, "b": head, "sequences": [pair]}
 
 
+def tabulate_sequences(done: Examined, report: Report, first: str, second: str) -> dict[str, Any]:
+    """Return the keys with the step table of two sequences, which `sequences` has checked."""
+    records = {record.name: record for record in list_sequences(done.store)}
+    tables = StepTables(done.store, done.findings, done.parts)
+    with use_report_zone(report):
+        return describe_tables(done.store, [tables.explain(records[first], others=[records[second]])])
+
+
 def render(compared: Row, fmt: str, width: int = 80) -> str:
     """Format a comparison as `text`, `md` (Markdown) or `json`."""
     if fmt == "json":
         return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
-    return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
+    with use_report_zone(compared["a"]):
+        return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
 
 
 # ---------------------------------------------------------------------- what is compared
@@ -266,7 +280,7 @@ def _row(a: Row | None, b: Row | None) -> dict[str, Any]:
 def _pair(a: Row, b: Row, *, whole: bool = False) -> dict[str, Any]:
     """Two sequences step by step: seconds since the step before; of all steps, or of those that differ."""
     rows: list[dict[str, Any]] = []
-    for step, (first, second) in compare_sequences([build_timed_sequence(a), build_timed_sequence(b)], {}).rows:
+    for step, (first, second) in compare_sequences([build_timed_sequence(a), build_timed_sequence(b)]).rows:
         faults = {which: cell.words for which, cell in (("a", first), ("b", second)) if cell.is_fault}
         lacks = None if first.row and second.row else "b" if first.row else "a" if second.row else "both"
         is_slower = abs((first.gap or 0.0) - (second.gap or 0.0)) >= NOTABLE
@@ -333,6 +347,7 @@ def _heads(compared: Row) -> Iterator[str]:
 def _text(compared: Row, width: int) -> Iterator[str]:
     for line in _heads(compared):
         yield from _lay_out([(wording.flatten_text(line),)], width)
+    yield from format_tables_as_text(compared, width)
     for title, heads, rows in _tables(compared):
         yield ""
         yield from _lay_out([(title,)], width)
@@ -355,9 +370,10 @@ def _lay_out(rows: Sequence[tuple[str, ...]], width: int) -> list[str]:
 
 
 def _markdown(compared: Row) -> Iterator[str]:
-    yield "# Two bundles compared" if compared["a"] is not compared["b"] else "# Two sequences compared"
+    yield "# Two bundles compared" if "pairs" in compared else "# Two sequences compared"
     for line in _heads(compared):
         yield f"\n{escape_markdown(line)}"
+    yield from (f"\n{block}" for block in format_tables_as_markdown(compared))
     for title, heads, rows in _tables(compared):
         yield f"\n## {escape_markdown(title)}"
         if rows:

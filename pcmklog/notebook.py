@@ -17,9 +17,11 @@ from typing import Unpack
 import pandas as pd
 import plotly.graph_objects as go
 
-from pcmklog.analyze import Options, Report, examine, report_with_options
+from pcmklog.analyze import Options, Report, answer_sequences, examine, report_with_options
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.query.sql.store_views import StoreViews
+from pcmklog.report.narrative.parts.step_table import name_column
+from pcmklog.report.narrative.prose import spell
 from pcmklog.report.picture import figure
 
 SECONDS = {
@@ -72,6 +74,22 @@ class Analysis:
     def sequences(self) -> pd.DataFrame:
         """One row a start or stop of a node."""
         return self._table("sequence", "began nulls first, id")
+
+    def step_table(self, sequence: str | None = None, *, in_seconds: bool = False) -> pd.DataFrame:
+        """Return the step table of a sequence such as `s3`, or else the first table that `pcmklog sequences` prints.
+
+        The cells are texts, or with `in_seconds` the time since the first row.  A bundle without sequences has no rows.
+        """
+        answer = answer_sequences(self._done, sequence and sequence.upper(), self._options)
+        if not answer["tables"]:
+            return pd.DataFrame()
+        table = answer["tables"][0]
+        rows = [
+            [cell["seconds"] if in_seconds else spell(cell["text"]) for cell in row["cells"]] for row in table["rows"]
+        ]
+        index = pd.Index([spell(row["title"]) for row in table["rows"]], name="step")
+        heads = [name_column(table, column) for column in table["columns"]]
+        return pd.DataFrame(rows, index, heads, dtype="Int64" if in_seconds else "str")
 
     @property
     def findings(self) -> pd.DataFrame:

@@ -6,7 +6,7 @@ from typing import cast
 
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
-from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.blocks.writer import Reader, Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.keys.types import ShortPath
 from pcmklog.report.text.document import render_document
@@ -25,9 +25,11 @@ def render_blocks(blocks: Sequence[Block], width: int, *, colour: bool = False) 
 class AnswerWriter(Writer):
     """A writer that highlights the given names of nodes and resources."""
 
-    def __init__(self, names: Iterable[str | None], short_paths: Iterable[ShortPath] = ()) -> None:
+    def __init__(
+        self, names: Iterable[str | None], short_paths: Iterable[ShortPath] = (), reader: Reader = "customer"
+    ) -> None:
         outline = {"postmortem": {"short_paths": short_paths}, "nodes": [{"name": name} for name in names]}
-        super().__init__(cast("Report", outline), "customer")
+        super().__init__(cast("Report", outline), reader)
 
     def write_sentence(self, clause: str) -> Text:
         """Return a clause as a sentence.  A name at its beginning keeps its spelling."""

@@ -37,9 +37,9 @@ def sequences(
 ) -> int:
     """List startups and shutdowns, or show the steps of one.
 
-    `pcmklog sequences BUNDLE [NODE]` prints one line for each startup and shutdown. A crash appears as a missing
-    shutdown. Add an id such as s3 to see its steps next to those of a successful startup or shutdown, together with the
-    longest wait and the process tree.
+    `pcmklog sequences BUNDLE [NODE]` prints one line for each startup and shutdown, and then a table that compares each
+    faulty one with good ones. A crash appears as a missing shutdown. Add an id such as s3 to see its table, every
+    logged step and the process tree.
 
     Exit status: 0 on success, 2 if the bundle, a name or an option is invalid.
     """

@@ -91,7 +91,8 @@ class Tools:
             return [render_sequences(answer, width=WIDTH)]
         entries = [entry for entry in answer["sequences"] if node in ("", entry["node"])]
         if brief:
-            return [render_sequences(answer | {"sequences": entries}, width=WIDTH)]
+            tables = [one for one in answer["tables"] if node in ("", *one["columns"][one["main_column"]]["nodes"])]
+            return [render_sequences(answer | {"sequences": entries, "tables": tables}, width=WIDTH)]
         rows = {row["id"]: row for row in self._report["sequences"]}
         empty: dict[str, list[object]] = {"steps": [], "host_steps": [], "deviations": []}
         return (f"{json.dumps(entry | rows.get(entry['id'], empty))}\n" for entry in entries)

@@ -35,8 +35,12 @@ class FaultModel(NamedTuple):
     is_grave: bool = False
     is_logged: bool = False
     is_effect: bool = False
-    is_whole: bool = False
     is_secondary: bool = False
+    is_between_nodes: bool = False
+    row: str = ""
+    cell: str | None = None
+    cell_if_missing: str = ""
+    is_end: bool = False
 
     def matches(self, finding: Finding) -> bool:
         """Return whether the entry applies to a finding of its code."""
@@ -49,7 +53,8 @@ class SequenceFault(NamedTuple):
     """What a finding shows about a step.
 
     If the entry has a result, the step had that result `at` this time.  Otherwise it was still not done then.  `first`
-    is the step that it had to wait for.  It `is_repeated` in the later turns of a restart loop.
+    is the step that it had to wait for.  It `is_repeated` in the later turns of a restart loop.  `subject` is the
+    daemon or resource in the name of the step.
     """
 
     step: str
@@ -58,6 +63,7 @@ class SequenceFault(NamedTuple):
     finding: Finding
     model: FaultModel
     is_repeated: bool = False
+    subject: str = ""
 
 
 @cache
@@ -81,13 +87,23 @@ def map_faults(sequences: Sequence[SequenceRecord], findings: Iterable[Finding])
             continue
         for model in load_fault_models().get(finding.code, ()):
             own = by_node.get((finding.node, model.kind), [])
+            if model.is_between_nodes:
+                own = [one for one in sequences if one.node in finding.nodes and one.kind == model.kind]
             if model.matches(finding) and (found := [*_list_marks(own, finding, finding.at, model)]):
                 marks += found
                 break
     faults: dict[int, list[SequenceFault]] = {}
     for sequence, fault in sorted(marks, key=lambda mark: _rank(mark[1])):
-        faults.setdefault(sequence.id, []).append(fault)
+        own_faults = faults.setdefault(sequence.id, [])
+        # Findings that rest on the same line describe one event, which is shown as one step.
+        same = next((other for other in own_faults if _rest_on_same_line(other, fault)), None)
+        own_faults.append(same._replace(finding=fault.finding) if same else fault)
     return faults
+
+
+def _rest_on_same_line(one: SequenceFault, other: SequenceFault) -> bool:
+    first_lines = one.finding.evidence[:1], other.finding.evidence[:1]
+    return bool(one.model.result and other.model.result and first_lines[0]) and first_lines[0] == first_lines[1]
 
 
 def _rank(fault: SequenceFault) -> tuple[bool, bool, float | None, str]:
@@ -134,23 +150,32 @@ def _build_fault(sequence: SequenceRecord, finding: Finding, model: FaultModel) 
     if model.step == EARLY:
         broken = (pair for pair in sequence.list_broken_orders() if pair[0].event in finding.evidence)
         return next((SequenceFault(early.step, at, late.step, finding, model) for early, late in broken), None)
-    step = _name_step(model, finding, sequence)
+    subject = _find_subject(model, finding, sequence)
+    step = _name_step(model, subject, sequence)
     if step is None or (model.is_logged and not sequence.find_step(step)):
         return None
     known = {step_model.step for step_model in load_stack_model(sequence.stack or "").get_steps(sequence.kind)}
     first = next((name for name in model.first if name in known), model.first[-1] if model.first else None)
-    return SequenceFault(step, at, first, finding, model)
+    return SequenceFault(step, at, first, finding, model, subject=subject)
 
 
-def _name_step(model: FaultModel, finding: Finding, sequence: SequenceRecord) -> str | None:
+def _find_subject(model: FaultModel, finding: Finding, sequence: SequenceRecord) -> str:
+    """Return the daemon or resource that the step of an entry names; nothing if it is not known."""
     if "<awaited>" in model.step:
-        awaited = _find_awaited(sequence)
-        return fill_placeholders(model.step, {"awaited": awaited}) if awaited else "Pacemaker stopped"
+        return _find_awaited(sequence) or ""
+    if "<resource>" in model.step:
+        return finding.resources[0] if finding.resources else ""
+    return finding.daemon
+
+
+def _name_step(model: FaultModel, subject: str, sequence: SequenceRecord) -> str | None:
+    if "<awaited>" in model.step and not subject:
+        return "Pacemaker stopped"
+    if "<resource>" in model.step and not subject:
+        return None
     if model.step == "<started>":
         return next((step for step in STARTS if sequence.find_step(step)), STARTS[0])
-    if "<resource>" in model.step:
-        return fill_placeholders(model.step, {"resource": finding.resources[0]}) if finding.resources else None
-    return fill_placeholders(model.step, {"daemon": finding.daemon or "a daemon"})
+    return fill_placeholders(model.step, {"awaited": subject, "resource": subject, "daemon": subject or "a daemon"})
 
 
 def _find_awaited(sequence: SequenceRecord) -> str | None:

@@ -10,7 +10,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord
 
 PARENT_ROLES = ("messaging", "mcp", "remote")
 
@@ -47,7 +47,7 @@ def list_missing_sequences(
         place = bisect_right(own, sign.at, key=lambda sequence: sequence.began)
         before, after = own[place - 1] if place else None, own[place] if place < len(own) else None
         is_unlisted = _finds_stopped_node if sign.kind == "startup" else _ends_running_node
-        if is_unlisted(sign, before, after):
+        if is_unlisted(sign, before, after) and not _is_of_failed_startup(sign, own[max(place - 2, 0) : place]):
             missing = found.setdefault((sign.node, sign.kind, place), MissingSequence(sign.node, sign.kind, []))
             missing.signs.append(sign)
     return [*found.values()]
@@ -77,6 +77,12 @@ def _list_abrupt_ends(findings: Iterable[Finding], fencings: Iterable[FencingRow
     for fencing in fencings:
         if fencing.outcome == "succeeded" and fencing.action != "on" and fencing.ended is not None and fencing.target:
             yield Sign(fencing.ended, fencing.target, "shutdown", "fenced")
+
+
+def _is_of_failed_startup(sign: Sign, latest: Sequence[SequenceRecord]) -> bool:
+    """Return whether a failed start is the logged startup that has just ended in a shutdown."""
+    startups = (one for one in latest if one.kind == sign.kind == "startup" and one.outcome in BAD_OUTCOMES)
+    return any(sign.at - startup.ended <= 2 * SLACK_S for startup in startups)
 
 
 def _finds_stopped_node(sign: Sign, before: SequenceRecord | None, after: SequenceRecord | None) -> bool:

@@ -1,8 +1,10 @@
 """Collect the charts of the page that belong to no incident.  A chart that fails is left out, with a warning."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from typing import cast
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Section
@@ -14,25 +16,29 @@ from pcmklog.report.chart.content.orders import MAX_UNITS, list_units
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_sequence_chart
 from pcmklog.report.chart.types import Chart
+from pcmklog.report.data.step_table.selection import find_table
+from pcmklog.report.data.step_table.tables import StepTables
+from pcmklog.report.facts import Report
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.types import StepTable
 from pcmklog.report.sequences.listing import select_sequences
-from pcmklog.state.sequences.good_runs import find_last_good
-from pcmklog.state.sequences.record import SequenceRecord, list_sequences
-from pcmklog.store import Store
+from pcmklog.state.sequences.record import list_sequences
 
 
 def collect_charts(
     done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
 ) -> Section:
-    """Return the keys `sequence_charts`, `bundle_chart` and `cluster_chart`; unmasked."""
+    """Return the keys `sequence_charts`, `step_tables`, `bundle_chart` and `cluster_chart`; unmasked."""
     whole = (
         report["bundle_chart"] if "bundle_chart" in report else draw_bundle(done, application_lines=application_lines)
     )
     is_mere_excerpt = is_excerpt(done.store) and not report["sequences"]
     has_summary = not (reports or done.parts or is_mere_excerpt)
     within = Frame(done.window.since, done.window.until) if done.window else ALL_TIME
+    tables = StepTables(done.store, done.findings, done.parts)
     return {
-        "sequence_charts": [*_list_sequence_charts(done, report, reports)],
+        "sequence_charts": [*_list_sequence_charts(done, report, reports, tables)],
+        "step_tables": [*_list_tables_of_all(tables, report)],
         "bundle_chart": whole,
         "cluster_chart": summarize_chart(whole, within) if whole and has_summary else None,
     }
@@ -65,23 +71,28 @@ def _list_units(failures: Iterable[Failure]) -> list[UnitNames]:
     return [*units.values()][:MAX_UNITS]
 
 
-def _find_good(store: Store, sequence: SequenceRecord, failure: Failure | None, faulty: Collection[int]) -> str | None:
-    if failure and failure.waterfall["good"]:
-        return failure.waterfall["good"]["id"]
-    good = find_last_good(store, sequence, None, faulty) if sequence.id in faulty else None
-    return good.name if good else None
+def _list_tables_of_all(tables: StepTables, report: Section) -> Iterator[StepTable]:
+    """Yield one table with all startups on the page, and one with all shutdowns.  The reader chooses the columns."""
+    names = {row["id"] for row in select_sequences(report["sequences"])}
+    for own in group_rows((one for one in list_sequences(tables.store) if one.name in names), "kind").values():
+        with contain_errors(tables.store, "the table of the startups or shutdowns"):
+            yield tables.list_side_by_side(own, merges=False)
 
 
-def _list_sequence_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Iterator[Section]:
-    """Yield the chart of each sequence on the page, and for a faulty one the id of a `good` one to compare it with."""
+def _list_sequence_charts(
+    done: Examined, report: Section, reports: Sequence[IncidentReport], tables: StepTables
+) -> Iterator[Section]:
+    """Yield the chart of each sequence on the page.  A faulty one has its `table`, and the id of a `good` one."""
     failures = _map_failures(done, report, reports)
     units = _list_units(failures.values())
     rows = {row["id"]: row for row in select_sequences(report["sequences"])}
-    faulty_names = {row["id"] for row in report["sequences"] if facts.is_faulty_sequence(row)}
     for store in [part.store for part in done.parts] or [done.store]:
-        faulty = {one.id for one in list_sequences(store) if one.name in faulty_names}
         for sequence in (one for one in list_sequences(store) if one.name in rows):
             failure = failures.get(sequence.name)
             with contain_errors(store, "the chart of a startup or shutdown"):
                 chart = build_sequence_chart(store, sequence, rows[sequence.name], failure, units)
-                yield {"id": sequence.name, "chart": chart, "good": _find_good(store, sequence, failure, faulty)}
+                row: Section = {"id": sequence.name, "chart": chart, "good": None, "table": None}
+                if failure or facts.is_faulty_sequence(rows[sequence.name]):
+                    row["good"] = next((good.name for good in tables.choose_comparisons(sequence).good), None)
+                    row["table"] = find_table(tables, cast("Report", report), sequence)
+                yield row

@@ -12,7 +12,7 @@ STORY_KEYS = ("postmortem", "findings", "leads", "durations")
 """The keys of the report whose cited lines come with their neighbours."""
 OTHER_KEYS = (
     "sequences", "marks", "memberships", "state", "fencing", "tabs", "questions", "invariants", "changes",
-    "open_lines", "snapshots", "sequence_charts", "bundle_chart",
+    "open_lines", "snapshots", "sequence_charts", "step_tables", "bundle_chart",
 )  # fmt: skip
 
 

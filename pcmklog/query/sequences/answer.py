@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
+from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING, Any
 
@@ -13,15 +14,18 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.query.sequences.requests import find_request
-from pcmklog.report import facts, wording
+from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.data.processes import list_processes
+from pcmklog.report.data.step_table.selection import find_table, list_overview
+from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative.keys.types import StepTable
+from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
 from pcmklog.state.divergence.readings import list_near_troubles
 from pcmklog.state.sequences.daemon_run import read_runs
-from pcmklog.state.sequences.good_runs import find_last_good
 from pcmklog.state.sequences.processes import select_run_ids
 from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store
@@ -33,6 +37,7 @@ if TYPE_CHECKING:
     from pcmklog.query.quick_open import SavedAnalysis
 
 SCHEMA = "pcmklog.sequences/1"
+MAX_TABLES = 10  # below the list
 
 
 def ask_sequences(
@@ -65,7 +70,23 @@ def ask_sequences(
         entries = [
             entry for entry in entries if entry["began"] <= until and (entry["ended"] or entry["began"]) >= since
         ]
-    return head | {"sequences": add_origins(done.store, entries)}
+    return head | {"sequences": add_origins(done.store, entries)} | _list_tables(done, report, entries)
+
+
+def _list_tables(done: Examined | SavedAnalysis, report: Report, entries: Sequence[Row]) -> dict[str, Any]:
+    """Return the keys with the first step tables for the entries of a list."""
+    tables, names = StepTables(done.store, done.findings, done.parts), {entry["id"] for entry in entries}
+    of_unlogged = {finding for entry in entries if not entry["id"] for finding in entry["findings"]}
+    sequences = [sequence for sequence in list_sequences(done.store) if sequence.name in names]
+    sequences += (start for start, findings in tables.map_unlogged_starts().items() if findings[0].id in of_unlogged)
+    with use_report_zone(report):
+        found = [*islice(list_overview(tables, report, sequences), MAX_TABLES + 1)]
+    return describe_tables(done.store, found[:MAX_TABLES]) | {"has_more_tables": len(found) > MAX_TABLES}
+
+
+def describe_tables(store: Store, tables: Sequence[StepTable]) -> dict[str, Any]:
+    """Return the keys `tables` and `short_paths` of an answer."""
+    return {"tables": [*tables], "short_paths": [*list_short_paths(store.sources, list_cited_files([*tables]))]}
 
 
 def describe_sequence(done: Examined | SavedAnalysis, report: Report, name: str) -> dict[str, Any]:
@@ -119,14 +140,18 @@ def _describe_sequence(
     name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
     waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
     waterfall = next((chart for chart in waterfalls if chart and chart["failing"]["id"] == name), None)
-    good = _find_good_id(done, report, row, waterfall)
+    tables = StepTables(done.store, done.findings, done.parts)
+    good = next((other.name for other in tables.choose_comparisons(row).good), None)
     table = compare_with_good(report, name, good, waterfall)
+    with use_report_zone(report):
+        step_table = find_table(tables, report, row)
     assert table
     own, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
     wait = find_longest_wait(table.walks[0])
     return {
         "sequence": own,
         "good": others[0] if others else None,
+        **describe_tables(done.store, [step_table]),
         "steps": [
             {
                 "step": step,
@@ -144,19 +169,6 @@ def _describe_sequence(
             if finding["id"] in own["findings"]
         ],
     }
-
-
-def _find_good_id(
-    done: Examined | SavedAnalysis, report: Report, row: SequenceRecord, waterfall: Row | None
-) -> str | None:
-    """Return the id of the good sequence in the waterfall chart, or without a chart the last one without faults."""
-    if waterfall:
-        return waterfall["good"]["id"] if waterfall["good"] else None
-    peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
-    marked = {one["id"] for one in report["sequences"] if one["faults"]}
-    without = {one.id for one in list_sequences(done.store) if one.name in marked}
-    last = find_last_good(done.store, row, peers, without)
-    return f"s{last.id}" if last else None
 
 
 def _describe_divergence(done: Examined | SavedAnalysis, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:

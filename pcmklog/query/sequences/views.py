@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from pcmklog.query.sequences.repeats import format_ids, group_repeats
+from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.blocks.model import plain
 from pcmklog.report.facts import Row
@@ -121,9 +122,11 @@ def _write_list(answer: Row, width: int) -> Iterator[str]:
     notes, rows = _tabulate_list(answer)
     yield from (line for note in notes for line in _wrap(note, width))
     yield from _align(rows)
-    if named := [entry for entry in answer["sequences"] if entry["id"]]:
-        first = max(named, key=lambda entry: entry["is_faulty"])
-        yield from ("", f"For the steps of one: pcmklog sequences BUNDLE {first['id']}")
+    yield from format_tables_as_text(answer, width)
+    columns = (table["columns"][table["main_column"]] for table in answer.get("tables", ()))
+    names = [*(name for column in columns for name in column["sequences"]), *(one["id"] for one in answer["sequences"])]
+    if first := next(filter(None, names), None):
+        yield from ("", *_wrap(f"For every step and the process tree, run: pcmklog sequences BUNDLE {first}", width))
 
 
 def _write_title(entry: Row) -> str:
@@ -131,25 +134,19 @@ def _write_title(entry: Row) -> str:
 
 
 def _list_facts(answer: Row) -> Iterator[str]:
-    own, good, wait = answer["sequence"], answer["good"], answer["longest_wait"]
+    own, wait = answer["sequence"], answer["longest_wait"]
     yield from filter(None, [answer["unread"]])
     yield f"Time: {wording.format_short_range(own['began'], own['ended'])} {answer['timezone']}"
-    yield f"Outcome: {describe_outcome(own)}"
+    yield f"Outcome: {facts.name_outcome(own['outcome'], own['findings'])}"
     yield f"Software: {describe_software(own) or 'not in the logs'}"
     place = f" ({facts.format_location(own['request'])})" if own["request"] else ""
     yield f"Asked by: {own['asked_by'] or 'not in the logs'}{place}"
     if wait:
         length = f"{'' if wait['is_over'] else 'at least '}{format_seconds(wait['seconds'])}"
         yield f'Longest wait: {length} for "{wait["step"]}", after "{wait["after"]}"'
-    if good:
-        software = describe_software(good)
-        differs = f"; {software}" if software not in ("", describe_software(own)) else ""
-        when = _format_clock(good["began"], own["began"])
-        yield f"Compared with: {good['id']} of {good['node']} at {when}, {good['outcome']}{differs}"
-    else:
-        yield f"Compared with: nothing; these logs have no other {own['kind']} that went well"
     yield from (f"Finding: {row['title']} [{row['id']} {row['code']}]" for row in answer["findings"])
-    if line := describe_divergence(answer):
+    quoted = (line for table in answer["tables"] for line in table["lines"])
+    if answer["divergence"] not in quoted and (line := describe_divergence(answer)):
         yield f"Diverged at: {line}"
 
 
@@ -159,16 +156,15 @@ def describe_divergence(answer: Row) -> str:
     return f"{format_message(line['text'])} ({facts.format_location(line)})" if line else ""
 
 
+def _list_logged_steps(answer: Row) -> list[Row]:
+    return [step for step in answer["steps"] if step["at"]]
+
+
 def _tabulate_steps(answer: Row) -> list[Cells]:
-    own, good = answer["sequence"], answer["good"]
-    rows = [["", "step", "time", own["id"], good["id"] if good else "", "remark"]]
-    for step in answer["steps"]:
-        offsets = (
-            format_offset(cell["seconds"], is_coarse=cell["is_coarse"]) if cell and cell["at"] else ""
-            for cell in (step, step["good"])
-        )
-        when = _format_clock(step["at"], own["began"]) if step["at"] else ""
-        rows.append([MARKS[step["state"]], step["step"], when, *offsets, step["remark"]])
+    began, rows = answer["sequence"]["began"], [["", "step", "time", "after", "remark"]]
+    for step in _list_logged_steps(answer):
+        offset = format_offset(step["seconds"], is_coarse=step["is_coarse"])
+        rows.append([MARKS[step["state"]], step["step"], _format_clock(step["at"], began), offset, step["remark"]])
     return rows
 
 
@@ -176,16 +172,17 @@ def _write_steps(answer: Row, width: int) -> Iterator[str]:
     yield from (
         line for text in (_write_title(answer["sequence"]), *_list_facts(answer)) for line in _wrap(text, width)
     )
-    if answer["steps"]:
-        yield from ("", *_write_step_table(answer, width))
+    yield from format_tables_as_text(answer, width)
+    if _list_logged_steps(answer):
+        yield from ("", "Every logged step", *_write_logged_steps(answer, width))
     if forks := _list_forks(answer):
         yield from ("", "Who forked whom")
         yield from (f"{'  ' * (depth + 1)}{wording.flatten_text(text)}" for depth, text in forks)
 
 
-def _write_step_table(answer: Row, width: int) -> Iterator[str]:
-    """Yield a row for each step with as much of its line as fits, then the files, and the whole lines of faults."""
-    steps, (head, *rows) = answer["steps"], _tabulate_steps(answer)
+def _write_logged_steps(answer: Row, width: int) -> Iterator[str]:
+    """Yield a row for each step with as much of its line as fits, and then the files."""
+    steps, (head, *rows) = _list_logged_steps(answer), _tabulate_steps(answer)
     proofs = [step["evidence"] for step in steps]
     files = [*dict.fromkeys(proof["file"] for proof in proofs if proof)]
     places = [f"[{files.index(proof['file']) + 1}]:{proof['line']}" if proof else "" for proof in proofs]
@@ -198,9 +195,6 @@ def _write_step_table(answer: Row, width: int) -> Iterator[str]:
         yield (pad_to_width(line, used) + end).rstrip()
     yield ""
     yield from (f"[{number}] {wording.flatten_text(file)}" for number, file in enumerate(files, 1))
-    for place, step, proof in zip(places, steps, proofs, strict=True):
-        if proof and step["state"] == "wrong":
-            yield from _wrap(f"✗ {place} {format_message(proof['text'])}", width)
 
 
 def _list_forks(answer: Row) -> list[tuple[int, str]]:
@@ -223,10 +217,13 @@ def _write_markdown(answer: Row) -> Iterator[str]:
     if "steps" not in answer:
         notes, rows = _tabulate_list(answer)
         yield from ("# Startups and shutdowns", *map(escape_markdown, notes), *_format_table(rows))
+        yield from format_tables_as_markdown(answer)
         return
     yield f"# {escape_markdown(_write_title(answer['sequence']))}"
     yield "\n".join(f"- {escape_markdown(text)}" for text in _list_facts(answer))
-    proofs = (step["evidence"] for step in answer["steps"])
+    yield from format_tables_as_markdown(answer)
+    yield from ["## Every logged step"] if _list_logged_steps(answer) else ()
+    proofs = (step["evidence"] for step in _list_logged_steps(answer))
     lines = (f"{facts.format_location(proof)}: {format_message(proof['text'])}" if proof else "" for proof in proofs)
     yield from _format_table(
         [[*row, line] for row, line in zip(_tabulate_steps(answer), ("line", *lines), strict=True)]

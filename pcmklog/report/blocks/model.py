@@ -60,19 +60,24 @@ class Items(NamedTuple):
 
 
 class TableRow(NamedTuple):
-    """The cells of a row, and the column that is emphasised, if any."""
+    """The cells of a row, and the column that is emphasised, if any.  In HTML, a cell opens its log line in `links`."""
 
     cells: Sequence[Text]
     emphasis: int | None = None
+    links: Sequence[Mapping[str, Any] | None] = ()
 
 
 class Table(NamedTuple):
-    """A table.  A terminal wraps the `main_column`, and omits the heads if they are `is_obvious`."""
+    """A table.  A terminal wraps the `main_column`, and omits the heads if they are `is_obvious`.
+
+    If the columns from `first_peer` on are compared with each other, their cells are never printed without their heads.
+    """
 
     heads: Sequence[str]
     rows: Sequence[TableRow]
     main_column: int
     is_obvious: bool = False
+    first_peer: int = 0
 
 
 class Fields(NamedTuple):

@@ -15,7 +15,6 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
-from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.storm import select_abridged_findings
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
@@ -52,6 +51,7 @@ from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.span import build_span
+from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unchecked_rules import list_unchecked_rules
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
@@ -60,7 +60,16 @@ from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problem
 from pcmklog.report.narrative.cluster import write_cluster_narrative
 from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import Entry, LineAccount, Paste, Postmortem, Waterfall, WorkEntry, make_entry
+from pcmklog.report.narrative.keys.types import (
+    Entry,
+    LineAccount,
+    Paste,
+    Postmortem,
+    StepTable,
+    Waterfall,
+    WorkEntry,
+    make_entry,
+)
 from pcmklog.report.narrative.other_events import list_other_events
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
@@ -74,7 +83,6 @@ from pcmklog.state.host.collected.collection import (
 )
 from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.resources.left_down import list_down_services
-from pcmklog.state.sequences.record import list_sequences
 from pcmklog.state.status.commands import find_failed_command
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Store
@@ -128,7 +136,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     asked = expand_requests(
         store, lacking, answers, _select_affected([node["name"] for node in nodes], parts, incidents)
     )
-    faults = map_faults(list_sequences(store), findings)
+    tables = StepTables(store, findings, parts)
     narratives = _map_narratives(_map_stores(store, parts), incidents)
     result: Section = {
         "schema": "pcmklog.report/1",
@@ -139,7 +147,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "cluster": describe_cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": [],
         "nodes": nodes,
-        "sequences": build_sequence_rows(store, faults, told),
+        "sequences": build_sequence_rows(store, tables.faults, told),
         "missing_sequences": build_missing_rows(store, stores, findings),
         "incidents": [*map(build_incident_row, narratives.values())],
         **describe_impact(store, incidents, left_down),
@@ -184,7 +192,6 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         stops = [find_stops(own, incidents, window) for own in stores]
         may_quote = allow_any_line if application_lines else make_line_filter(store, result)
         planned = [entry for own in stops for entry in describe_planned(own, may_quote)]
-        build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
         if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
@@ -210,7 +217,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             narratives,
             planned,
             find_leads=find_leads,
-            build_waterfall=build_waterfall,
+            compare_sequences=partial(_compare_sequences, readable, tables),
             lines=[*write_line_entries(store, meanings, incidents)],
             noted=noted,
         )
@@ -405,19 +412,14 @@ def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> No
     not_covered[len(named) : len(named)] = [make_entry(text) for text in texts if text not in named]
 
 
-def _build_waterfall(
-    store: Store,
-    report: Report,
-    parts: Sequence[Cluster],
-    faults: Mapping[int, Sequence[SequenceFault]],
-    incident: IncidentReport,
-) -> Waterfall | None:
-    from pcmklog.report.data.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
+def _compare_sequences(
+    report: Report, tables: StepTables, incident: IncidentReport
+) -> tuple[Waterfall | None, StepTable | None]:
+    from pcmklog.report.data.waterfall import compare_sequences  # noqa: PLC0415 - only an incident needs it
 
-    peers = next((part.nodes for part in parts if part.name == incident.cluster), None)
-    with contain_errors(store, "the comparison of sequences"):
-        return build_waterfall(store, report, incident, faults, peers)
-    return None
+    with contain_errors(tables.store, "the comparison of sequences"):
+        return compare_sequences(report, tables, incident)
+    return None, None
 
 
 def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:

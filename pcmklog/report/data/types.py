@@ -466,6 +466,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     durations: NotRequired[list[Section]]
     leads: NotRequired[list[Section]]
     sequence_charts: NotRequired[list[Section]]
+    step_tables: NotRequired[list[Section]]
     bundle_chart: NotRequired[Chart | None]
     cluster_chart: NotRequired[Section | None]
     tabs: NotRequired[Section | None]

@@ -1,19 +1,36 @@
-"""Choose the waterfall of an incident: the startup or shutdown that failed, a good one, and the order that broke."""
+"""Choose the startup or shutdown of an incident, and build its waterfall: a good one, and the order that broke."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
 from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names, name_step
+from pcmklog.incidents.sequences.units import select_units
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
+from pcmklog.report.data.step_table.subjects import describe_failure, list_failed_operations
+from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.report.narrative.keys.types import (
+    BrokenOrder,
+    StepFault,
+    StepTable,
+    Waterfall,
+    WaterfallSequence,
+    WaterfallStep,
+)
 from pcmklog.report.sequences.timing import add_faults, list_broken_orders, list_step_models
-from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
+from pcmklog.state.host.boots.sequence_steps import (
+    TASKS,
+    HostStep,
+    find_sequence,
+    find_span,
+    involves_host,
+    list_unit_steps,
+)
 from pcmklog.state.resources.operations import select_operations
-from pcmklog.state.sequences.good_runs import find_last_good, has_faults
+from pcmklog.state.sequences.good_runs import has_faults
 from pcmklog.state.sequences.model import StepModel
 from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Store
@@ -25,22 +42,27 @@ STACK_STEPS = {("startup", "Corosync"): "Corosync started", ("shutdown", "Corosy
 OPERATIONS = "node = ? and resource = ? and task = ? and ts between ? and ? and stage in ('request', 'result')"
 
 
-def build_waterfall(
-    store: Store,
-    report: Report,
-    incident: IncidentReport,
-    faults: Mapping[int, Sequence[SequenceFault]],
-    peers: Collection[str] | None = None,
-) -> Waterfall | None:
-    """Return the waterfall; None if the incident is not one of a startup or shutdown.
-
-    The good sequence is one of the same node or of one of `peers`, by default of any node.
-    """
-    needs = [*list_needs(incident)]
-    marked = _find_first_fault(store, incident, faults)
+def compare_sequences(
+    report: Report, tables: StepTables, incident: IncidentReport
+) -> tuple[Waterfall | None, StepTable | None]:
+    """Return the waterfall of an incident, and the step table if the first fault is in a startup or shutdown."""
+    store, needs = tables.store, [*list_needs(incident)]
+    marked = _find_first_fault(store, incident, tables.faults) or _find_by_units(tables, incident)
     failing = _find_by_need(store, incident, needs) or marked or _find_faulty(store, incident)
-    if failing is None:
-        return None
+    waterfall = _build_waterfall(report, tables, incident, failing) if failing else None
+    if failing and waterfall:
+        waterfall["is_first_fault"] |= failing == marked
+        has_root = any(fault.finding.id == incident.root.id for fault in tables.faults.get(failing.id, ()))
+        return waterfall, tables.explain(failing, incident) if waterfall["is_first_fault"] or has_root else None
+    unlogged = (start for start, findings in tables.map_unlogged_starts().items() if incident.root in findings)
+    attempt = next(unlogged, None)
+    return None, tables.explain(attempt, incident) if attempt else None
+
+
+def _build_waterfall(
+    report: Report, tables: StepTables, incident: IncidentReport, failing: SequenceRecord
+) -> Waterfall | None:
+    store, needs = tables.store, [*list_needs(incident)]
     needs = [need for need in needs if need.claim.node == failing.node]
     needs = [need for need in needs if not need.is_holder or failing.kind == "shutdown"]
     resources = [*(need.resource for need in needs), *(incident.root.resources if incident.root.operation else ())]
@@ -49,18 +71,25 @@ def build_waterfall(
     if not first["steps"]:
         return None
     broken = [*_list_broken_needs(failing, needs)]
-
-    def shows_order(other: SequenceRecord) -> bool:
-        steps = columns.build(other, beside=first)["steps"]
-        return any(step["step"] == broken[0]["first"] for step in steps) and not any(step["failed"] for step in steps)
-
-    good = find_last_good(store, failing, peers, faults, shows_order if broken else None)
+    good = next(iter(tables.choose_comparisons(failing).good), None)
     return {
         "failing": first,
         "good": columns.build(good, beside=first) if good else None,
         "broken": [*broken, *(order for order in list_broken_orders(first) if order not in broken)][:MAX_ORDERS],
-        "is_first_fault": failing == marked or bool(broken),
+        "is_first_fault": bool(broken),
     }
+
+
+def _find_by_units(tables: StepTables, incident: IncidentReport) -> SequenceRecord | None:
+    """Return the sequence in which an operation failed without a proven cause, while units started or stopped."""
+    root, store = incident.root, tables.store
+    is_open = bool(root.operation) and incident.comparison is not None
+    sequence = find_sequence(store, root.node, root.at) if is_open and root.at is not None else None
+    if sequence is None or not involves_host(store, sequence):
+        return None
+    operations = list_failed_operations(store, sequence, root)
+    has_units = operations and select_units(store, sequence, (), describe_failure(sequence, operations[0]), incident)
+    return sequence if has_units else None
 
 
 def _find_first_fault(

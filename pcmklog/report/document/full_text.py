@@ -34,6 +34,7 @@ from pcmklog.report.narrative.parts import (
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.actions import write_actions
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
+from pcmklog.report.narrative.parts.step_table import write_step_table
 from pcmklog.report.notes import authored
 
 TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "healthy"}
@@ -141,7 +142,7 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
         yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
-    yield from proof.write_step_table(account)
+    yield from write_step_table(account, account.list_evidence_lines())
 
 
 def _write_related(account: Account, *, details: bool) -> list[Block]:

@@ -24,6 +24,7 @@ from pcmklog.report.narrative.parts.actions import write_actions
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.narrative.parts.guides import write_guides
+from pcmklog.report.narrative.parts.step_table import write_step_table
 from pcmklog.report.notes import authored
 
 MAX_DETAILED = 30  # incidents with a section of their own
@@ -62,6 +63,7 @@ def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]
     yield from answer.write_risks(writer, [account])
     yield from answer.write_attribution(account)
     yield from authored.write_statements(writer)
+    yield from write_step_table(account, account.list_evidence_lines())
     yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
@@ -114,6 +116,7 @@ def _write_one_of_several(account: Account) -> Iterator[Block]:
     if account.is_established or "risks" in account.noted:  # the summary says which causes were not found
         yield from answer.write_risks(account.writer, [account], has_cluster=False)
     yield from answer.write_attribution(account) if account.writer.reader == "engineer" else ()
+    yield from write_step_table(account, account.list_evidence_lines())
     yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)

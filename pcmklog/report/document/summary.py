@@ -37,6 +37,7 @@ from pcmklog.report.narrative.parts import (
 from pcmklog.report.narrative.parts.account import Account, list_accounts
 from pcmklog.report.narrative.parts.actions import write_actions, write_review_actions
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
+from pcmklog.report.narrative.parts.step_table import write_step_table
 from pcmklog.report.notes import authored
 
 MAX_LISTED_INCIDENTS = 12
@@ -106,10 +107,11 @@ def _list_incidents(writer: Writer, listed: Sequence[Account]) -> Iterator[Block
 
 
 def _write_support(account: Account) -> Iterator[Block]:
-    """Yield what proves the cause or helps to find it: the comparisons, the step table and the quoted lines."""
+    """Yield what proves the cause or helps to find it: the step table, the comparisons and the quoted lines."""
+    evidence = _select_evidence(account)
+    yield from write_step_table(account, evidence)
     yield from write_comparisons(account)
-    yield from proof.write_step_table(account)
-    citations = authored.write_citations(account.writer, account.list_citations(), _select_evidence(account))
+    citations = authored.write_citations(account.writer, account.list_citations(), evidence)
     yield from make_section(headings.EVIDENCE, citations)
     yield from proof.write_doubts(account)
     yield from proof.write_ruled_out(account, has_ours=False)

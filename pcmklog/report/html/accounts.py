@@ -36,6 +36,7 @@ from pcmklog.report.narrative.parts import (
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.narrative.parts.customer_steps import adapt_report
+from pcmklog.report.narrative.parts.step_table import write_step_table
 from pcmklog.report.notes import authored
 
 
@@ -150,6 +151,7 @@ def _write_account(account: Account) -> Iterator[Block]:
     else:
         yield from answer.write_final_state(writer, answer.describe_final_state(writer, [account]))
     yield from answer.write_risks(writer, [account], has_cluster="risks" not in account.noted)
+    yield from write_step_table(account, account.list_evidence_lines())
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
     yield from actions.write_actions(writer, [account])

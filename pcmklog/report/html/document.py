@@ -1,6 +1,7 @@
 """Lay out the parts of a document as HTML, in which no text is markup."""
 
 from collections.abc import Iterable, Sequence
+from itertools import zip_longest
 from typing import assert_never
 
 from markupsafe import Markup, escape
@@ -19,7 +20,7 @@ from pcmklog.report.blocks.model import (
     TableRow,
     Text,
 )
-from pcmklog.report.html.prose import format_citation, format_command
+from pcmklog.report.html.prose import format_citation, format_command, format_line_link
 
 DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
@@ -130,10 +131,13 @@ def _format_table(table: Table, classes: Classes) -> Markup:
 
 
 def _format_cells(row: TableRow, main_column: int) -> Markup:
-    return _join(
-        _make_element("td", format_text(cell), "main" * (place == main_column), "strong" * (place == row.emphasis))
-        for place, cell in enumerate(row.cells)
-    )
+    cells = []
+    for place, (cell, line) in enumerate(zip_longest(row.cells, row.links)):
+        text = format_text(cell)
+        if line:
+            text = Markup('<a class="step"{}>{}</a>').format(format_line_link(facts.format_location(line)), text)
+        cells.append(_make_element("td", text, "main" * (place == main_column), "strong" * (place == row.emphasis)))
+    return _join(cells)
 
 
 def _find_class(part: object, classes: Classes) -> str:

@@ -54,7 +54,7 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import plot_data, svg
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.shapes import Box
-from pcmklog.report.sequences import comparison, listing, process_tree, timing
+from pcmklog.report.sequences import listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
@@ -98,7 +98,6 @@ WORDS = (
     commands,
     config_changes,
     tabs,
-    comparison,
     listing,
     timing,
     actions,

@@ -31,6 +31,7 @@ HEADINGS = {
 CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
     headings.WHAT_HAPPENED: "of-cause",
     headings.COMPARISONS: "of-comparisons",
+    **dict.fromkeys(headings.STEP_TABLES.values(), "of-step-table"),
     headings.OTHER_INCIDENTS: "of-others",
     headings.RULED_OUT: "ruled-out",
     headings.PLANNED_WORK: "of-work",

@@ -1,6 +1,6 @@
 """Render the charts of the startups and shutdowns.  Only a few are plain HTML; assets/sequences.js unpacks the rest."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import cast
 
 from markupsafe import Markup
@@ -9,14 +9,17 @@ from pcmklog.report import facts
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.html.chart import render_chart
+from pcmklog.report.html.document import format_blocks
 from pcmklog.report.html.packed_accounts import AccountPacker
+from pcmklog.report.narrative.keys.types import StepTable
+from pcmklog.report.narrative.parts.step_table import make_table, write_table
 from pcmklog.report.sequences.timing import TimedSequence
 
 MAX_PLAIN = 4  # charts that need no script
 
 
 class SequenceCharts:
-    """The charts of the sequences on a page.  A JSON report has none."""
+    """The charts and step tables of the sequences on a page.  A JSON report has none."""
 
     def __init__(self, writer: Writer, walks: Sequence[TimedSequence]) -> None:
         self._writer = writer
@@ -32,6 +35,17 @@ class SequenceCharts:
         """Return the id of a good sequence on the page with which a faulty one can be compared."""
         good: str | None = self._rows.get(name, {}).get("good")
         return good if good in self._ranked else None
+
+    def render_table(self, name: str | None) -> Markup:
+        """Return the step table of a faulty sequence, with its comparisons."""
+        table = self._rows.get(name, {}).get("table")
+        return format_blocks(write_table(self._writer, table)) if table else Markup("")
+
+    def list_tables_of_all(self) -> Iterator[tuple[list[str], Markup]]:
+        """Yield the table of all startups and that of all shutdowns, each with the ids of its columns."""
+        for table in cast("Sequence[StepTable]", facts.get_rows(self._writer.report, "step_tables")):
+            names = [column["sequences"][0] for column in table["columns"]]
+            yield names, format_blocks([make_table(self._writer, table)])
 
     def render(self, name: str | None) -> Markup:
         """Return the chart of a sequence, or an element from which a script unpacks it."""

@@ -90,7 +90,8 @@ def _write_block(block: Block, level: int) -> Iterator[str]:
         case Items():
             yield from _write_items(block, level)
         case Table():
-            yield format_table(map(escape_markdown, block.heads), (_write_cells(*row) for row in block.rows))
+            rows = (_write_cells(row.cells, row.emphasis) for row in block.rows)
+            yield format_table(map(escape_markdown, block.heads), rows)
         case Fields():
             yield "\n".join(f"- **{label}:** {format_text(text)}" for label, text in block.fields)
         case Section():

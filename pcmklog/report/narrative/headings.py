@@ -6,6 +6,7 @@ WHAT_HAPPENED = "What happened"
 IMPACT = "Impact"
 NOW = "Now"
 RISKS = "Still at risk"
+STEP_TABLES = {"startup": "The startup, step by step", "shutdown": "The shutdown, step by step"}
 TIMELINE = "Timeline"
 EVIDENCE = "Evidence"
 COMPARISONS = "Comparisons"

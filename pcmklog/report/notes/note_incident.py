@@ -20,7 +20,7 @@ DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evid
 ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "for_engineer"
 REPLACED = frozenset(
     {"title", "impact", "state", "grade", "not_established", "changes_since", "timeline", "waterfall", "chart"}
-    | {*DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "verification", "steps_remark"}
+    | {"step_table", *DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "verification", "steps_remark"}
 )
 
 
@@ -95,7 +95,7 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, parts: NotedParts
         proposed = f'The automatic analysis had named as the cause: "{ours[0]}" ' if ours else ""
         rejection = join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"])
         incident["ruled_out"].append(make_entry(rejection, basis=NOTES))
-        incident["waterfall"] = None
+        incident["waterfall"] = incident["step_table"] = None
     if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
         incident["prevention"] = []
     _clear_diagnosis(incident)

@@ -31,7 +31,7 @@ def list_sequence_entries(walks: Sequence[TimedSequence], report: Report) -> lis
 
 def build_sequence_entry(walk: TimedSequence) -> dict[str, Any]:
     """Return what a list says of a sequence; `problem` has the first steps that went wrong."""
-    rows = () if walk.well else compare_sequences([walk], {}).rows
+    rows = () if walk.well else compare_sequences([walk]).rows
     marked = [(step, cell) for step, (cell,) in rows if cell.mood != "ok"]
     faults = [(step, cell) for step, cell in marked if cell.is_fault][:MAX_PROBLEMS]
     return {

@@ -1,7 +1,6 @@
 """A sequence step by step: each step with the time since the one before, each deviation at the step it concerns."""
 
-from bisect import bisect_left
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple
 
@@ -12,17 +11,12 @@ from pcmklog.state.sequences.model import StepModel, load_stack_model
 from pcmklog.state.sequences.record import SLACK_S
 from pcmklog.words import format_node
 
-Pace = tuple[object, object, str, str]
-
 WHOLE_SECOND = ".000Z"
 
 SKEWED = 0.05
 """Seconds between the node's clock and the cluster's from which both are shown."""
 
 SHORTEST_WAIT_S = 0.1
-
-LONG = 5.0
-"""Seconds by which a step has to be later than usual to be worth a word."""
 
 
 class StepWait(NamedTuple):
@@ -37,9 +31,7 @@ class StepWait(NamedTuple):
 class TimedStep(NamedTuple):
     """A step of a startup or shutdown with its timing; `row` is None for a step that is missing.
 
-    `gap` is the time since the step before, `notes` are the deviations in words,
-    `usual` is the gap in the other sequences of the bundle.  `latest` is set if all of those reached the step much
-    sooner: it is the most seconds that one took from its begin.
+    `gap` is the time since the step before, and `notes` are the deviations in words.
     """
 
     number: int | None
@@ -47,16 +39,7 @@ class TimedStep(NamedTuple):
     row: Row | None
     gap: float | None
     notes: tuple[str, ...]
-    usual: float | None = None
-    latest: float | None = None
     is_coarse: bool = False  # this step or the one before has only whole seconds
-
-    @property
-    def long(self) -> bool:
-        """Whether it took much longer than in the others, and was therefore reached later than in any of them."""
-        if self.gap is None or self.usual is None or self.latest is None:
-            return False
-        return self.gap > max(3 * self.usual, self.usual + LONG)
 
 
 class TimedSequence(NamedTuple):
@@ -96,11 +79,8 @@ class TimedSequence(NamedTuple):
 
 
 def list_timed_sequences(report: Report) -> list[TimedSequence]:
-    """Return all startups and shutdowns of a report, each step with its usual duration in the others."""
-    found = [*map(build_timed_sequence, list_marked_sequences(report))]
-    taken = _by_pace(pace for each in found for pace in _paces(each))
-    reached = _by_pace(pair for each in found for pair in _measure_offsets(each).items())
-    return [each._replace(strides=tuple(_usual(each, taken, reached))) for each in found]
+    """Return all startups and shutdowns of a report with their timed steps."""
+    return [*map(build_timed_sequence, list_marked_sequences(report))]
 
 
 def list_marked_sequences(report: Report) -> list[Row]:
@@ -226,82 +206,6 @@ def has_whole_second(*steps: Row | None) -> bool:
         for step in steps
         if step
     )
-
-
-def _by_pace(paces: Iterable[tuple[Pace, float]]) -> dict[Pace, list[float]]:
-    """What each pace took, the shortest first."""
-    taken: dict[Pace, list[float]] = {}
-    for pace, gap in paces:
-        taken.setdefault(pace, []).append(gap)
-    return {pace: sorted(gaps) for pace, gaps in taken.items()}
-
-
-def _paces(walk: TimedSequence) -> Iterator[tuple[Pace, float]]:
-    """What each step took after the one before it."""
-    for before, stride in _befores(walk):
-        if before and stride.gap is not None:
-            yield _pace(walk, before, stride), stride.gap
-
-
-def _befores(walk: TimedSequence) -> Iterator[tuple[str, TimedStep]]:
-    """Each step that was done with the one before it, which is another one when it was done several times in a row."""
-    before, times = "", 0
-    for stride in walk.strides:
-        if stride.row is not None:
-            yield f"{before} {times}" if before else "", stride
-            times = times + 1 if stride.step == before else 1
-            before = stride.step
-
-
-def _pace(walk: TimedSequence, before: str, stride: TimedStep) -> Pace:
-    return (walk.sequence.get("kind"), walk.sequence.get("stack"), before, stride.step)
-
-
-def _measure_offsets(walk: TimedSequence) -> dict[Pace, float]:
-    """Return the seconds from the begin to the first time of each step."""
-    return {
-        _pace(walk, "", stride): wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at")) or 0.0
-        for stride in reversed(walk.strides)
-        if stride.row is not None
-    }
-
-
-def _usual(
-    walk: TimedSequence, taken: Mapping[Pace, list[float]], reached: Mapping[Pace, list[float]]
-) -> Iterator[TimedStep]:
-    offsets = _measure_offsets(walk)
-    befores, own = {stride.number: before for before, stride in _befores(walk)}, _by_pace(_paces(walk))
-    for stride in walk.strides:
-        pace = _pace(walk, befores.get(stride.number, ""), stride)
-        usual = None if stride.row is None else median_without(taken.get(pace, []), own.get(pace, []))
-        if usual is None:
-            yield stride
-            continue
-        step = _pace(walk, "", stride)
-        latest = reached[step][-2]  # of the others, if this one is the last
-        yield stride._replace(usual=usual, latest=latest if offsets[step] > latest + LONG else None)
-
-
-def median_without(values: Sequence[float], left_out: Sequence[float]) -> float | None:
-    """Return the median of `values` without those in `left_out`; both must be sorted.
-
-    >>> median_without([1, 2, 2, 5, 9], [2, 9])
-    2
-    """
-    places: list[int] = []
-    for value in left_out:
-        place = bisect_left(values, value)
-        places.append(max(place, places[-1] + 1) if places else place)
-
-    def nth(n: int) -> float:
-        for place in places:
-            n += place <= n
-        return values[n]
-
-    half, odd = divmod(len(values) - len(left_out), 2)
-    if odd:
-        return nth(half)
-    return (nth(half - 1) + nth(half)) / 2 if half else None
 
 
 def build_timed_sequence(sequence: Row) -> TimedSequence:

@@ -32,6 +32,7 @@ NARROWEST = 20
 INDENT, GAP = 2, 2
 MIN_MAIN_COLUMN = 28  # cells; with less room, the cells of a row follow each other
 MAX_SIDE_COLUMN = 24
+MIN_PEER_COLUMN = 12
 
 
 def render_document(document: Document, width: int, *, colour: bool = False) -> str:
@@ -151,7 +152,12 @@ class _Layout:
         if not table.is_obvious:
             cells.insert(0, [style_text(plain(table.heads[place]), "quiet", has_marks=False) for place in filled])
         main = filled.index(table.main_column) if table.main_column in filled else len(filled) - 1
-        widths = _fit_columns(cells, main, self._width - indent)
+        room = self._width - indent
+        widths = (
+            _share_room(cells, room, sum(place < table.first_peer for place in filled))
+            if table.first_peer
+            else _fit_columns(cells, main, room)
+        )
         if widths is None:
             yield from self._write_rows_as_text(table, indent)
             return
@@ -169,6 +175,9 @@ class _Layout:
     def _write_rows_as_text(self, table: Table, indent: int) -> Iterator[Line]:
         """Yield each row as a line of its leading cells, with the other cells below it."""
         for row in table.rows:
+            if table.first_peer:
+                yield from self._write_peer_cells(table, row, indent)
+                continue
             labelled = (
                 cell if table.is_obvious or not place else [Piece(f"{table.heads[place]}: "), *cell]
                 for place, cell in enumerate(row.cells[: table.main_column])
@@ -177,6 +186,12 @@ class _Layout:
             lead = join_texts(*labelled, separator=" " if table.is_obvious else "; ")
             yield from self.wrap(lead, indent) if lead else ()
             yield from self.wrap(join_texts(*row.cells[table.main_column :]), indent + INDENT)
+
+    def _write_peer_cells(self, table: Table, row: TableRow, indent: int) -> Iterator[Line]:
+        """Yield the title of a row, and below it each further cell behind the head of its column."""
+        yield from self.wrap(join_texts(*row.cells[: table.first_peer]), indent)
+        for head, cell in [*zip(table.heads, row.cells, strict=True)][table.first_peer :]:
+            yield from self.wrap([Piece(f"{head}: "), *cell], indent + INDENT) if cell else ()
 
 
 def _are_apart(previous: Block | None, block: Block) -> bool:
@@ -187,12 +202,31 @@ def _are_apart(previous: Block | None, block: Block) -> bool:
     return not (isinstance(previous, Paragraph) and isinstance(block, Items | Listing))
 
 
-def _fit_columns(rows: Sequence[Sequence[Line]], main: int, room: int) -> list[int] | None:
-    """Return the widths of the columns; None if the main column would be too narrow."""
+def _measure_columns(rows: Sequence[Sequence[Line]]) -> tuple[list[int], list[int]]:
+    """Return for each column the width of its longest cell, and that of its longest word."""
     natural, narrowest = [], []
     for column in zip(*rows, strict=True):
         natural.append(max(cell.cell_len for cell in column))
         narrowest.append(max(cell_len(word) for cell in column for word in cell.plain.split(" ")))
+    return natural, narrowest
+
+
+def _share_room(rows: Sequence[Sequence[Line]], room: int, titles: int) -> list[int] | None:
+    """Return widths that wrap only the widest columns after the `titles`; None if these would be too narrow."""
+    natural, narrowest = _measure_columns(rows)
+    narrowest[:titles] = (
+        max(least, min(most, room // 3)) for least, most in zip(narrowest, natural[:titles], strict=False)
+    )
+    for limit in range(room, MIN_PEER_COLUMN - 1, -1):
+        widths = [max(least, min(most, limit)) for least, most in zip(narrowest, natural, strict=True)]
+        if sum(widths) + GAP * (len(widths) - 1) <= room:
+            return widths
+    return None
+
+
+def _fit_columns(rows: Sequence[Sequence[Line]], main: int, room: int) -> list[int] | None:
+    """Return the widths of the columns; None if the main column would be too narrow."""
+    natural, narrowest = _measure_columns(rows)
     gaps = GAP * (len(natural) - 1)
     for limit in (room, MAX_SIDE_COLUMN, MAX_SIDE_COLUMN * 2 // 3, 1):
         widths = [max(least, min(most, limit)) for least, most in zip(narrowest, natural, strict=True)]

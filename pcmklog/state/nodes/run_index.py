@@ -105,6 +105,17 @@ def find_last_run(store: Store, node: str, role: str, at: float) -> DaemonRunRow
     return next((run for run in reversed(runs) if coalesce(run.began, -inf) <= at), None)
 
 
+def find_run_at(store: Store, node: str, role: str, at: float) -> DaemonRunRow | None:
+    """Return the run of a daemon that had begun, and had not ended, at a time."""
+    run = find_last_run(store, node, role, at)
+    return run if run and coalesce(run.ended, inf) > at else None
+
+
+def find_next_run(store: Store, node: str, role: str, after: float) -> DaemonRunRow | None:
+    """Return the first run of a daemon that began after a time."""
+    return next((run for run in group_runs(store).get((node, role), ()) if coalesce(run.began, -inf) > after), None)
+
+
 @once
 def group_runs(store: Store) -> dict[tuple[str, str], list[DaemonRunRow]]:
     """Return the runs by node and role, without the starts that were refused or left no trace."""

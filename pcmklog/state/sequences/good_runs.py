@@ -1,17 +1,20 @@
-"""Decide which startups and shutdowns went well, and choose one to compare a failed one with."""
+"""Decide which startups and shutdowns went well, and choose those to compare a failed one with."""
 
-from collections.abc import Callable, Collection, Iterator
-from itertools import chain, islice
+from collections.abc import Collection, Iterator, Sequence
+from itertools import islice, pairwise
+from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
+from pcmklog.state.host.boots.sequence_steps import involves_host
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.daemon_run import OF_CHILDREN, DaemonRunRow, read_runs
-from pcmklog.state.sequences.record import FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import BAD_OUTCOMES, FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.store import Store, once
 
 MAX_COMPARED = 5
+RETRY_S = 600.0  # between two attempts to start a node
 SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
 SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
 FAILED_CHANGES = """
@@ -37,39 +40,89 @@ def is_good(store: Store, sequence: SequenceRecord) -> bool:
     return sequence.outcome == "complete" and not has_faults(store, sequence)
 
 
-def find_last_good(
-    store: Store,
-    sequence: SequenceRecord,
-    peers: Collection[str] | None = None,
-    without: Collection[int] = (),
-    is_alike: Callable[[SequenceRecord], bool] | None = None,
-) -> SequenceRecord | None:
-    """Return a good sequence of the same kind to compare with, of its own node or of one of `peers` (default: any).
+class Comparisons(NamedTuple):
+    """The sequences that stand next to a faulty one.
 
-    That is the last one of its node before it, or else the nearest one in time.  One that has Pacemaker and all the
-    layers of `sequence` comes first.  If there is no good one, one will do that went well until its log ended.
-    `without` are the ids of the sequences that findings show to be faulty.
-    Among the first few, one that `is_alike` is preferred.
+    `good` has the best comparison first, and then the node's next good sequence.  Only if none went well, `fallback` is
+    one that got further.  `attempts` are the node's other failed starts just before and after.
     """
 
-    def rank(other: SequenceRecord) -> tuple[bool, bool, bool, float]:
-        is_whole = other.has_pacemaker and sequence.layers in other.layers
-        is_own = other.node == sequence.node and other.began < sequence.began
-        return other.outcome != "complete", not is_whole, not is_own, abs(other.began - sequence.began)
+    good: Sequence[SequenceRecord]
+    fallback: SequenceRecord | None
+    attempts: Sequence[SequenceRecord]
 
-    others = (
+    @property
+    def best(self) -> SequenceRecord | None:
+        """The comparison for a view that has room for only one."""
+        return self.good[0] if self.good else self.fallback
+
+
+def choose_comparisons(
+    store: Store, sequence: SequenceRecord, marked: Collection[int] = (), peers: Collection[str] | None = None
+) -> Comparisons:
+    """Return the sequences to compare one with, of its own node or of one of `peers` (default: any).
+
+    `marked` are the ids of the sequences that findings show to be faulty.
+    """
+    others = [
         other
         for other in list_sequences(store)
         if other.id != sequence.id
-        and other.id not in without
         and other.kind == sequence.kind
-        and other.outcome in ("complete", "cut off")
         and (other.stack == "remote") == (sequence.stack == "remote")
         and (peers is None or other.node == sequence.node or other.node in peers)
-    )
-    good = (other for other in sorted(others, key=rank) if not has_faults(store, other))
-    first = next(good, None)
-    return next(filter(is_alike, chain([first], islice(good, MAX_COMPARED))), first) if first and is_alike else first
+    ]
+    ranked = sorted(others, key=lambda other: _rank_comparison(other, sequence))
+
+    def has_gone_well(other: SequenceRecord) -> bool:
+        is_far_enough = other.outcome == "complete" or (other.outcome == "cut off" and _has_more_steps(other, sequence))
+        return is_far_enough and other.id not in marked and not has_faults(store, other)
+
+    own = [other for other in others if other.node == sequence.node]
+    attempts = _list_attempts(sequence, own)
+    candidates = [*islice(filter(has_gone_well, ranked), MAX_COMPARED)]
+    if not candidates:
+        further = (other for other in ranked if other not in attempts and _got_further(other, sequence, marked))
+        return Comparisons((), next(further, None), attempts)
+    best = candidates[0]
+    if involves_host(store, sequence):  # only another boot or host shutdown shows the units of the host
+        best = next((other for other in candidates if involves_host(store, other)), best)
+    later = (other for other in own if other.began > sequence.began and sequence.layers in other.layers)
+    following = next(filter(has_gone_well, later), best)
+    return Comparisons([best] if following == best else [best, following], None, attempts)
+
+
+def _rank_comparison(other: SequenceRecord, sequence: SequenceRecord) -> tuple[bool, bool, bool, bool, float]:
+    """Prefer a complete sequence with all layers: an earlier one of the same node, or else one of another node."""
+    is_whole = other.has_pacemaker and sequence.layers in other.layers
+    is_own = other.node == sequence.node
+    is_own_earlier = is_own and other.began < sequence.began
+    return other.outcome != "complete", not is_whole, not is_own_earlier, is_own, abs(other.began - sequence.began)
+
+
+def _got_further(other: SequenceRecord, sequence: SequenceRecord, marked: Collection[int]) -> bool:
+    if other.outcome == "complete" and (other.id not in marked or sequence.outcome != "complete"):
+        return True
+    return sequence.outcome != "complete" and _has_more_steps(other, sequence)
+
+
+def _has_more_steps(other: SequenceRecord, sequence: SequenceRecord) -> bool:
+    return len({step.step for step in other.steps}) > len({step.step for step in sequence.steps})
+
+
+def _list_attempts(sequence: SequenceRecord, own: Sequence[SequenceRecord]) -> list[SequenceRecord]:
+    """Return the failed startups that directly precede and follow a failed one, given the others of its node."""
+    if sequence.kind != "startup" or sequence.outcome not in BAD_OUTCOMES:
+        return []
+    earlier = [other for other in reversed(own) if other.began <= sequence.began]
+    later = [other for other in own if other.began > sequence.began]
+    attempts = []
+    for neighbours in (earlier, later):
+        for nearer, other in pairwise([sequence, *neighbours]):
+            if other.outcome not in BAD_OUTCOMES or abs(other.began - nearer.began) > RETRY_S:
+                break
+            attempts.append(other)
+    return attempts
 
 
 @once

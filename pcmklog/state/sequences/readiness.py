@@ -92,10 +92,12 @@ def _lacks_pacemaker(store: Store, startup: SequenceRecord, until: float) -> boo
 
 def _lacks_quorum(store: Store, startup: SequenceRecord, until: float) -> bool:
     """Return whether a node said that it had no quorum, and until a time neither got it nor did without."""
-    before = _index_quorum(store).last(startup.node, startup.began) if startup.layers == "pacemaker" else None
+    before = index_quorum_messages(store).last(startup.node, startup.began) if startup.layers == "pacemaker" else None
     if before and before.kind in HAS_QUORUM:  # a pacemakerd that adopts its children does not log it again
         return False
-    logged = {event.kind for event in _index_quorum(store).between([startup.node], startup.began - SLACK_S, until)}
+    logged = {
+        event.kind for event in index_quorum_messages(store).between([startup.node], startup.began - SLACK_S, until)
+    }
     return (
         bool(logged)
         and logged.isdisjoint(HAS_QUORUM)
@@ -148,7 +150,8 @@ def _group_pacemaker_runs(store: Store) -> dict[str, Sequence[DaemonRunRow]]:
 
 
 @once
-def _index_quorum(store: Store) -> TimeIndex:
+def index_quorum_messages(store: Store) -> TimeIndex:
+    """Return the messages in which a node says that it has quorum, or that it lacks quorum."""
     return TimeIndex(store.events(*HAS_QUORUM, *LACKS_QUORUM))
 
 

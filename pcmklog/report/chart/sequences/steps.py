@@ -92,7 +92,7 @@ def add_broken_order(lane: LaneDraft, orders: Waterfall, frame: Frame) -> None:
 
 def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame: Frame) -> None:
     """Add a row for each step that failed or came late, unless a red bar or a broken order shows that already."""
-    table = compare_sequences([build_timed_sequence(row)], {})
+    table = compare_sequences([build_timed_sequence(row)])
     faults = {fault["step"]: fault for fault in reversed(row["faults"])}
     marked = [(step, cell) for step, (cell,) in table.rows if cell.mood == "bad" and step not in in_order]
     periods = ((step, _draw_fault(row, cell, faults.get(step))) for step, cell in marked)

@@ -175,7 +175,7 @@ class StoryWriter {
     if (!fields.cause.trim()) this.#fill("of-cause", [make("p", "", WORDS.notEstablished)]);
     if (!fields.doubts.trim()) this.#fill("of-doubts", []);
     if (!fields.risks.trim()) this.#thinOut("of-risks", ".of-diagnosis");
-    return hide([...this.#find(".waterfall .order, .row.of-comparisons"), ...findAll(ARGUMENTS, this.#story)]);
+    return hide([...this.#find(".row:is(.of-step-table, .of-comparisons)"), ...findAll(ARGUMENTS, this.#story)]);
   }
 
   /** Remove what says elsewhere what a replaced part has said. @param {ParentNode} root */

@@ -6,6 +6,9 @@ import { findAll, findTarget } from "./dom.js";
 import { inflate } from "./table.js";
 import { ZONE, formatTime } from "./time.js";
 
+const LEADING_COLUMNS = 2; // of a step table: the mark and the title
+const UNUSED = ["", "not used"];
+
 const section = document.getElementById("sequences");
 const comparison = document.getElementById("sequence-comparison");
 const walks = new Map(findAll("#sequences .walk[data-sequence]").map((walk) => [walk.dataset.sequence ?? "", walk]));
@@ -33,15 +36,21 @@ function prepareChart(walk) {
   return unpackings.get(walk);
 }
 
-/** Show the columns of the chosen sequences, with the steps that any of them has. @param {HTMLTableElement} table @param {string[]} chosen */
-function chooseColumns(table, chosen) {
-  const heads = /** @type {HTMLTableCellElement[]} */ (findAll("[data-sequence]", table));
-  for (const head of heads) {
-    const isHidden = !chosen.includes(head.dataset.sequence ?? "");
-    if (head.hidden !== isHidden) for (const row of table.rows) row.cells[head.cellIndex].hidden = isHidden;
+/**
+ * Show the columns of the chosen sequences, with the rows that any of them uses.
+ * A single faulty sequence has a table of its own, with its comparisons.
+ * @param {HTMLElement} holder @param {string[]} chosen
+ */
+function chooseColumns(holder, chosen) {
+  const isChosen = (holder.dataset.columns ?? "").split(" ").map((id) => chosen.includes(id));
+  const hasOwnTable = chosen.length === 1 && Boolean(walks.get(chosen[0])?.querySelector(".step-table"));
+  holder.hidden = hasOwnTable || !isChosen.includes(true);
+  if (holder.hidden) return;
+  for (const row of /** @type {HTMLTableRowElement[]} */ (findAll("tr", holder))) {
+    const cells = [...row.cells].slice(LEADING_COLUMNS);
+    for (const [place, cell] of cells.entries()) cell.hidden = !isChosen[place];
+    row.hidden = cells.every((cell) => cell.hidden || UNUSED.includes(cell.textContent?.trim() ?? ""));
   }
-  for (const row of table.tBodies[0].rows) row.hidden = !row.querySelector("td:not([hidden], .quiet)");
-  table.closest("details")?.toggleAttribute("hidden", heads.filter((head) => !head.hidden).length < 2);
 }
 
 /** @param {string[]} chosen */
@@ -62,7 +71,7 @@ async function showChosen() {
   if (chosen.join() === shown) return;
   shown = chosen.join();
   for (const [id, walk] of walks) walk.classList.toggle("chosen", chosen.includes(id));
-  for (const table of findAll("#sequences .beside")) chooseColumns(/** @type {HTMLTableElement} */ (table), chosen);
+  for (const holder of findAll("#sequences [data-columns]")) chooseColumns(holder, chosen);
   section?.setAttribute("aria-busy", "true");
   await Promise.all([...walks].filter(([id]) => chosen.includes(id)).map(([, walk]) => prepareChart(walk)));
   section?.removeAttribute("aria-busy");

@@ -25,6 +25,7 @@ from pcmklog.report.narrative.keys.types import (
     LineEntry,
     Note,
     Postmortem,
+    StepTable,
     Waterfall,
     WorkEntry,
     list_entries,
@@ -47,7 +48,7 @@ MAX_TRAPS = 4
 FindLeads = Callable[[IncidentReport], dict[str, list[LeadRow]]]
 CUT_OFF = "LOG003"
 GET_COMPLETE_COPY = "Get a complete copy of the files that could not be read, and analyse the bundle again."
-BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
+CompareSequences = Callable[[IncidentReport], tuple[Waterfall | None, StepTable | None]]
 
 
 def build_postmortem(  # noqa: PLR0913 - all but four have a default
@@ -58,14 +59,14 @@ def build_postmortem(  # noqa: PLR0913 - all but four have a default
     planned: Sequence[Entry] = (),
     *,
     find_leads: FindLeads | None = None,
-    build_waterfall: BuildWaterfall | None = None,
+    compare_sequences: CompareSequences | None = None,
     lines: Sequence[LineEntry] = (),
     noted: Sequence[str] = (),
 ) -> Postmortem:
     """Build the post-mortem from the report dictionary, the `reports` of its incidents, and what was planned.
 
     `narratives` has the words for each incident by its id.
-    Without `find_leads` the incidents get no leads, and without `build_waterfall` no waterfall.
+    Without `find_leads` the incidents get no leads, and without `compare_sequences` no waterfall and no step table.
     `lines` are the answers for single lines.  The incidents under whose headings something is `noted` are told in full,
     and then each has all its steps, since it may be read alone.
     """
@@ -76,7 +77,7 @@ def build_postmortem(  # noqa: PLR0913 - all but four have a default
     in_full = [one for one in reports if one.incident.id in ids]
     incidents = [*_write_incidents(report, in_full, narratives, repeats=bool(noted))]
     others = [*_write_others(reports, in_full, narratives)]
-    _add_details((*incidents, *others), (*in_full, *select_detailed(reports)), find_leads, build_waterfall)
+    _add_details((*incidents, *others), (*in_full, *select_detailed(reports)), find_leads, compare_sequences)
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
@@ -171,9 +172,9 @@ def _add_details(
     incidents: Sequence[Incident],
     detailed: Sequence[IncidentReport],
     find_leads: FindLeads | None,
-    build_waterfall: BuildWaterfall | None,
+    compare_sequences: CompareSequences | None,
 ) -> None:
-    """Add the leads and the waterfall to those incidents that are `detailed`."""
+    """Add the leads, the waterfall and the step table to those incidents that are `detailed`."""
     if not detailed:
         return
     by_id = {one.incident.id: one for one in detailed}
@@ -181,7 +182,8 @@ def _add_details(
         whole = by_id[incident["id"]]
         if find_leads and not whole.is_abridged:
             incident["leads"] = find_leads(whole)
-        incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
+        if compare_sequences:
+            incident["waterfall"], incident["step_table"] = compare_sequences(whole)
 
 
 def _write_others(

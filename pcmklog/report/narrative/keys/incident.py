@@ -80,6 +80,7 @@ def _write_outline(report: IncidentReport, narrative: PlainNarrative, number: in
         "series": [kill.id for kill in report.series if report.grade != "cause"],
         "picture": None,
         "waterfall": None,
+        "step_table": None,
         "timeline": [],
         "timeline_left_out": 0,
         "leads": {},

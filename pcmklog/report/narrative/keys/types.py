@@ -5,7 +5,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.keys.plan_parts import KeyStep, PlanStep
-from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative
+from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative, Place, Prose
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
@@ -292,6 +292,46 @@ class Waterfall(TypedDict):
     is_first_fault: NotRequired[bool]  # one of its steps is what went wrong first
 
 
+class StepColumn(TypedDict):
+    """A column of a step table, with one sequence or with several that have the same history."""
+
+    nodes: list[str]
+    sequences: list[str]  # empty for a start that no daemon logged
+    relation: str  # "before" or "after" for another sequence of the main column's node
+    is_faulty: bool
+
+
+class StepCell(TypedDict):
+    """A cell of a step table.  In a merged column, all but `text` and `findings` is that of the first sequence."""
+
+    text: Prose
+    at: str | None
+    seconds: int | None  # since the row with the clock times
+    is_fault: bool
+    findings: list[str]
+    line: Place | None
+
+
+class StepRow(TypedDict):
+    """A milestone of a step table, with a cell for each column."""
+
+    title: Prose
+    is_first_difference: bool
+    cells: list[StepCell]
+
+
+class StepTable(TypedDict):
+    """Startups or shutdowns side by side.  `lines` show the first difference of the `main_column`."""
+
+    kind: str
+    caption: str
+    main_column: int
+    columns: list[StepColumn]
+    rows: list[StepRow]
+    lines: list[dict[str, Any]]
+    remarks: list[Prose]
+
+
 class Steps(TypedDict):
     """What to do about an incident."""
 
@@ -365,6 +405,7 @@ class Incident(Steps):
     prevention: list[str]
     picture: Picture | None
     waterfall: Waterfall | None
+    step_table: NotRequired[StepTable | None]
     timeline: list[TimelineEntry]  # views show it in place of `related`, unless it is empty
     timeline_left_out: int
     leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing

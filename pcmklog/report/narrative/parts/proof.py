@@ -86,16 +86,6 @@ def write_evidence(account: Account) -> list[Block]:
     return make_section(headings.EVIDENCE, blocks)
 
 
-def write_step_table(account: Account) -> list[Block]:
-    """Return the failed startup or shutdown next to a good one, if the incident began with such a failure."""
-    waterfall = account.incident.get("waterfall")
-    if not (waterfall and waterfall.get("is_first_fault")):
-        return []
-    from pcmklog.report.narrative.parts.step_table import write_comparison  # noqa: PLC0415 - few incidents have one
-
-    return write_comparison(account.writer.report, waterfall)
-
-
 def write_doubts(account: Account, *further: Block) -> list[Block]:
     """Return the part "Not established", which ends with some `further` blocks on what the bundle lacks."""
     writer, narrative = account.writer, account.narrative

@@ -1,75 +1,78 @@
-"""The startup or shutdown that went wrong next to a good one, in a few rows."""
+"""Write a step table: startups or shutdowns side by side, with the line of the first difference below them."""
+
+from collections.abc import Sequence
 
 from pcmklog.report import wording
-from pcmklog.report.blocks.model import Block, Piece, Table, TableRow, make_section, plain
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.keys.types import Waterfall
-from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
-from pcmklog.report.sequences.timing import TimedSequence, format_offset, has_whole_second
-from pcmklog.words import NOBODY, format_node
+from pcmklog.report.blocks.model import (
+    Block,
+    ListedLine,
+    Listing,
+    Table,
+    TableRow,
+    make_paragraphs,
+    make_section,
+    plain,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.types import StepColumn, StepTable
+from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.quotations import shorten_header
+from pcmklog.words import format_node
 
-MAX_ROWS = 4
-FORKED = "forked "  # with a daemon, a step of the stack models
+FIRST_DIFFERENCE = ">"
+LEGEND = "Each time counts from the clock time in its column. ✗ marks a fault, and > marks the first difference."
+LEADING_COLUMNS = 2  # the mark and the title
+MAX_QUOTED_CHARACTERS = 240
 
 
-def write_comparison(report: Report, waterfall: Waterfall) -> list[Block]:
-    """Return the marked steps and those that led to them; nothing if fewer than two are known."""
-    failing, good = waterfall["failing"], waterfall["good"]
-    table = compare_with_good(report, failing["id"], good["id"] if good else None, waterfall)
-    places = _select_rows(table) if table else []
-    if table is None or len(places) < 2:
+def write_step_table(account: Account, evidence: Sequence[ListedLine]) -> list[Block]:
+    """Return the table of an incident as a section, without the lines that the document quotes as `evidence`.
+
+    The table marks our cause, so it is left out if an author has given another one.
+    """
+    writer, table = account.writer, account.incident.get("step_table")
+    if table is None or account.is_overruled:
         return []
-    is_compared = sum(cell.at is not None for place in places for cell in table.rows[place][1][1:]) > 1
-    count = 3 if is_compared else 2
-    sequences = (f"{format_node(walk.sequence['node'])} ({walk.sequence['id']})" for walk in table.walks)
-    rows = [
-        TableRow(
-            [*map(plain, _write_row(table, place, places[0])[:count])], 1 if table.rows[place][1][0].is_fault else None
-        )
-        for place in places
+    if writer.reader == "customer":  # an author chooses which lines the customer gets, in the part "Evidence"
+        blocks = [make_table(writer, table), *make_paragraphs(plain(LEGEND), tone="quiet")]
+    else:
+        blocks = write_table(writer, table, evidence)
+    return make_section(headings.STEP_TABLES[table["kind"]], blocks)
+
+
+def write_table(writer: Writer, table: StepTable, quoted: Sequence[ListedLine] = ()) -> list[Block]:
+    """Return a table with its remarks, and with those of its lines that are not `quoted` elsewhere."""
+    known = {line.text for line in quoted}
+    texts = ((line, shorten_header(line["text"])) for line in table["lines"])
+    lines = [
+        ListedLine(writer.locate(line), "", wording.shorten(text, MAX_QUOTED_CHARACTERS), FIRST_DIFFERENCE)
+        for line, text in texts
+        if text not in known
     ]
-    node = Piece("this node") if failing["node"] == NOBODY else Piece(failing["node"], "name")
-    heading = [Piece(f"{failing['kind'].capitalize()} of "), node]
-    return make_section(heading, [Table(["Step", *sequences][:count], rows, main_column=1)])
+    listing = [Listing(lines)] if lines else []
+    return [make_table(writer, table), *listing, *make_paragraphs(*map(writer.resolve, table["remarks"]))]
 
 
-def _select_rows(table: ComparisonTable) -> list[int]:
-    """Return the rows of the faults, of the stack's first step, and of the forks or else the last good step."""
-    cells = [own[0] for _, own in table.rows]
-    marked = [place for place, cell in enumerate(cells) if cell.is_fault][: MAX_ROWS - 1]
-    if not marked:
-        return []
-    done = [place for place, cell in enumerate(cells[: marked[0]]) if cell.row and cell.row.get("daemon")]
-    forks = [place for place in done if table.rows[place][0].startswith(FORKED)]
-    last = [place for place in done[-1:] if not forks]
-    done = [place for place in done if place not in forks] or done  # another log may have a fork before its parent
-    forks = [place for place in forks if place >= done[0]]
-    return sorted([*dict.fromkeys((*marked, *done[:1], *forks[:1], *last))][:MAX_ROWS])
+def make_table(writer: Writer, table: StepTable) -> Table:
+    """Return the cells of a table.  Only an engineer gets the ids of the sequences, and links to the log lines."""
+    is_engineer, rows = writer.reader == "engineer", []
+    for row in table["rows"]:
+        cells = row["cells"]
+        texts = [plain(FIRST_DIFFERENCE * row["is_first_difference"]), writer.resolve(row["title"])]
+        texts += (writer.resolve(cell["text"]) for cell in cells)
+        faults = [place for place, cell in enumerate(cells) if cell["is_fault"]]
+        emphasis = table["main_column"] if table["main_column"] in faults else next(iter(faults), None)
+        links = [*[None] * LEADING_COLUMNS, *(cell["line"] for cell in cells)] if is_engineer else []
+        rows.append(TableRow(texts, None if emphasis is None else LEADING_COLUMNS + emphasis, links))
+    heads = ["", "Step", *(name_column(table, column, has_id=is_engineer) for column in table["columns"])]
+    return Table(heads, rows, LEADING_COLUMNS + table["main_column"], first_peer=LEADING_COLUMNS)
 
 
-def _write_row(table: ComparisonTable, place: int, first: int) -> list[str]:
-    step, cells = table.rows[place]
-    if step.startswith(FORKED) and place != first:
-        step, texts = "daemons forked", [_describe_forks(walk) for walk in table.walks]
-    else:
-        texts = [_describe_cell(cell, origin) for cell, origin in zip(cells, table.rows[first][1], strict=True)]
-    return [f"✗ {step}" if cells[0].is_fault else step, *texts]
-
-
-def _describe_forks(walk: TimedSequence) -> str:
-    forks = {stride.step: stride.row for stride in walk.strides if stride.row and stride.step.startswith(FORKED)}
-    if not forks:
-        return "not logged"
-    parent = "the plugin" if walk.sequence["stack"] == "plugin-v0" else next(iter(forks.values()))["daemon"]
-    return f"{len(forks)} by {parent}"
-
-
-def _describe_cell(cell: StepCell, origin: StepCell) -> str:
-    """Return the time of a step, as the seconds since the first row if that has a time, and what went wrong."""
-    if cell.row is None or cell.at is None:
-        return cell.words if cell.is_fault else "" if cell.mark == "" else "not logged"
-    if cell is origin or origin.at is None:
-        when = wording.format_timestamp(cell.row["at"], cell.row["at"]).partition(".")[0]
-    else:
-        when = format_offset((cell.at - origin.at) / 1000, is_coarse=has_whole_second(cell.row, origin.row))
-    return f"{when}, {cell.words}" if cell.is_fault else when
+def name_column(table: StepTable, column: StepColumn, *, has_id: bool = True) -> str:
+    """Return the head of a column, such as `app2, before (s4)` or `14 other startups`."""
+    nodes, sequences = column["nodes"], column["sequences"]
+    if len(sequences) > 1:
+        return f"{len(sequences)} other {table['kind']}s" + (f" of {format_node(nodes[0])}" if len(nodes) == 1 else "")
+    head = ", ".join(filter(None, (format_node(nodes[0]), column["relation"])))
+    return f"{head} ({sequences[0]})" if has_id and sequences else head

@@ -6,15 +6,16 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import make_row
+from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
+from pcmklog.state.resources.tables import NO_SERVICES, Run, index_services, list_runs
 from pcmklog.state.sequences.record import FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Row, Store, once
 
@@ -89,6 +90,13 @@ def find_span(store: Store, sequence: SequenceRecord) -> Span:
     return Span(max(sequence.earliest, min(since, host.began - SLACK_S)), min(sequence.latest, host.until))
 
 
+def involves_host(store: Store, sequence: SequenceRecord) -> bool:
+    """Return whether a sequence was part of a boot or of a shutdown of its host."""
+    if sequence.kind == "startup":
+        return _find_boot(store, sequence) is not None
+    return find_host_shutdown(store, sequence.node, sequence.began) is not None
+
+
 def list_host_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
     """Return the steps of the model that are logged around a sequence, and its first or last resource, in order."""
     span = find_span(store, sequence)
@@ -158,10 +166,21 @@ def _find_resource_step(store: Store, sequence: SequenceRecord, span: Span) -> H
     return HostStep("last resource stopped", last.ts, last.id) if last and is_last else None
 
 
+def list_running_resources(store: Store, sequence: SequenceRecord) -> list[Run]:
+    """Return the resources that had not been stopped on a node when its shutdown began."""
+    own = (run for run in _list_service_runs(store) if run.node == sequence.node and run.first_seen <= sequence.began)
+    return [run for run in own if coalesce(run.stopped, run.until, inf) >= sequence.began]
+
+
+@once
+def _list_service_runs(store: Store) -> list[Run]:
+    helpers = {name for name, service in index_services(store).items() if service.form in NO_SERVICES}
+    return [run for run in list_runs(store) if run.role == "started" and run.resource not in helpers]
+
+
 @once
 def _index_starts_and_stops(store: Store) -> tuple[TimeIndex, TimeIndex]:
-    helpers = {name for name, service in index_services(store).items() if service.form in NO_SERVICES}
-    runs = [run for run in list_runs(store) if run.role == "started" and run.resource not in helpers]
+    runs = _list_service_runs(store)
     return (
         TimeIndex(make_row(id=run.since_event, node=run.node, ts=run.since) for run in runs if run.since_event),
         TimeIndex(make_row(id=run.stopped_event, node=run.node, ts=run.stopped) for run in runs if run.stopped_event),
