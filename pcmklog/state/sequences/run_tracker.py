@@ -22,7 +22,15 @@ from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_boot_duration, parse_int
+from pcmklog.state.sequences.daemon_run import (
+    MCP,
+    MESSAGING,
+    DaemonRun,
+    EndSign,
+    get_time,
+    parse_boot_duration,
+    parse_int,
+)
 
 START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
@@ -282,7 +290,7 @@ class RunTracker:
             run.events["stopping"] = event.id
 
     def _find_messaging(self, event: Event) -> DaemonRun:
-        return self.current.get(MESSAGING) or self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
+        return self.current.get(MESSAGING) or self._begin_unannounced(event, MESSAGING)
 
     def _messaging_exited(self, event: Event) -> None:
         run = self._find_messaging(event)
@@ -366,9 +374,7 @@ class RunTracker:
     def _drop_attempt(self, event: Event | None) -> None:
         """Close an attempt that logged nothing more: with Pacemaker 1.1.3 the plugin shows that it came up."""
         attempt = self.attempt
-        if attempt is None or (
-            event is not None and event.ts is not None and attempt.began is not None and event.ts - attempt.began < 1
-        ):
+        if attempt is None or (event is not None and attempt.began is not None and get_time(event) - attempt.began < 1):
             return
         self.attempt = None
         attempt.how, attempt.ended = "unknown", attempt.last
@@ -383,12 +389,7 @@ class RunTracker:
         attempt, self.attempt = self.attempt, None
         run = self._begin_run(event, event.daemon, MCP, event.pid)
         run.version = event.fields.get("version")
-        if (
-            attempt is not None
-            and attempt.began is not None
-            and event.ts is not None
-            and event.ts - attempt.began < START_ATTEMPT_S
-        ):
+        if attempt is not None and attempt.began is not None and get_time(event) - attempt.began < START_ATTEMPT_S:
             run.began = attempt.began
             run.events = {**attempt.events, "started": event.id}
 
@@ -401,10 +402,14 @@ class RunTracker:
     def _find_mcp(self, event: Event) -> DaemonRun:
         run = self.current.get(MCP)
         if run is None or not (run.is_open or event.kind == "pacemakerd.exited" or self._follows_exit(run, event)):
-            attempt, self.attempt = self.attempt, None
-            run = self._begin_run(event, event.daemon, MCP, event.pid, known=False)
-            if attempt is not None:
-                run.began, run.events = attempt.began, dict(attempt.events)
+            return self._begin_unannounced(event, MCP)
+        return run
+
+    def _begin_unannounced(self, event: Event, role: str) -> DaemonRun:
+        """Begin a run whose banner is missing.  A pacemakerd may at least have logged its invocation."""
+        run = self._begin_run(event, event.daemon, role, event.pid, known=False)
+        if role == MCP and self.attempt is not None:
+            run.began, run.events, self.attempt = self.attempt.began, dict(self.attempt.events), None
         return run
 
     def _follows_exit(self, run: DaemonRun, event: Event) -> bool:
@@ -486,7 +491,7 @@ class RunTracker:
         run = self.current.get(role)
         if run is None or not run.may_have_logged(event, TRAILING_LINES_S):
             self._end_silently(role)
-            run = self._begin_run(event, event.daemon, role, event.pid, known=False)
+            run = self._begin_unannounced(event, role)
         if run.began is not None and event.ts is not None:  # syslog may have dated the banner later than the fork
             run.began = min(run.began, event.ts)
         return run
@@ -541,13 +546,7 @@ class RunTracker:
         role = {"corosync.service": MESSAGING, "pacemaker.service": MCP}.get(unit)
         run = self.current.get(role or "")
         if run is None or not run.is_open:
-            if (
-                run is not None
-                and run.how == "lost"
-                and run.ended is not None
-                and event.ts is not None
-                and abs(event.ts - run.ended) < TRAILING_LINES_S
-            ):
+            if run and run.how == "lost" and run.ended and abs(get_time(event) - run.ended) < TRAILING_LINES_S:
                 run.how = "killed"
                 run.events["ended"] = event.id
             return

@@ -55,6 +55,11 @@ def test_a_pacemakerd_that_has_stopped_is_not_the_parent_of_a_later_fork():
     assert runs[51].parent == runs[50].id
 
 
+def test_a_pacemakerd_without_a_banner_has_one_run_from_its_invocation_on():
+    parent, child = RunTracker("node1", count(1)).track([log(99, 50, "pacemakerd.invoked"), fork(100, 50, 51)])
+    assert (parent.began, parent.how, child.parent) == (99, "running", parent.id)
+
+
 def test_an_adopted_daemon_keeps_the_pacemakerd_that_forked_it():
     adopted = log(101, 60, "child.adopted")._replace(fields={"child": "cib", "pid": "51"})
     runs = track(log(10, 50, "pacemakerd.started"), fork(11, 50, 51), log(100, 60, "pacemakerd.started"), adopted)
