@@ -3,7 +3,6 @@
 import csv
 import io
 from collections.abc import Iterator, Sequence
-from itertools import groupby
 
 from pcmklog.query.sequences.repeats import format_ids, group_repeats
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
@@ -23,7 +22,6 @@ LIST_COLUMNS = (
 )  # fmt: skip
 STEP_COLUMNS = ("step", "at", "seconds", "state", "remark", "good_at", "good_seconds", "file", "line", "text")
 MARKS = {"done": "", "wrong": "✗", "unknown": "?"}
-MAX_RUNS = 2  # of one daemon that are named
 NARROWEST, SHORTEST_QUOTE = 40, 20
 NOTHING = "The selected logs have no startup or shutdown of a node."
 
@@ -199,18 +197,13 @@ def _write_logged_steps(answer: Row, width: int) -> Iterator[str]:
 
 def _list_forks(answer: Row) -> list[tuple[int, str]]:
     trees = build_process_trees(answer, most=len(answer["processes"]))
-    return [line for tree in trees for line in _describe_branches(tree.branches, 0)]
+    rows = (row for tree in trees for top in tree.branches for row in top.walk())
+    return [(depth, _describe_branch(branch)) for depth, branch in rows]
 
 
-def _describe_branches(branches: Sequence[ProcessBranch], depth: int) -> Iterator[tuple[int, str]]:
-    for daemon, group in groupby(branches, key=lambda branch: branch.process["daemon"]):
-        runs = [*group]
-        for branch in runs[:MAX_RUNS]:
-            pid, adopted = branch.process["pid"], " (adopted)" if branch.process["adopted"] else ""
-            yield depth, f"{daemon}{'' if pid is None else f'[{pid}]'}{adopted}: {branch.end}"
-            yield from _describe_branches(branch.children, depth + 1)
-        if rest := runs[MAX_RUNS:]:
-            yield depth, f"{wording.format_count(len(rest), 'more run')} of {daemon}; the last: {rest[-1].end}"
+def _describe_branch(branch: ProcessBranch) -> str:
+    pid, adopted = branch.process["pid"], " (adopted)" if branch.process["adopted"] else ""
+    return f"{branch.process['daemon']}{'' if pid is None else f'[{pid}]'}{adopted}: {branch.end}"
 
 
 def _write_markdown(answer: Row) -> Iterator[str]:
