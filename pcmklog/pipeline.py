@@ -215,6 +215,7 @@ def _fill_store(
             derive(store, catalog, database.given if database else options.get("given", NO_OVERRIDES), step)
     if database:
         saved.expose_user_tables(store, database)
+    store.links = bundle.links
     return bundle
 
 

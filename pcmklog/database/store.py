@@ -75,6 +75,7 @@ class Store:
         self.zone = IN_UTC
         self.range_zone: Zone | None = None  # of a typed time range, if that is not read in the display zone
         self.cluster_shell: str | None = None  # the user's choice of pcs or crmsh, for advice
+        self.links: Mapping[str, str] = {}  # the links among the files of the bundle; a `part` uses its parent's
         self.parent: Store | None = None  # of a `part`
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
         self.results = Results()  # see `once_per_bundle`; they outlast `close`

@@ -123,6 +123,7 @@ class UnitOutOfOrder(Claim):
     resource: str
     daemon: str = ""
     thing: str = ""
+    link: str = ""  # the symbolic link through which the resource reaches the thing
     service: str = ""
     inferred_from: str = ""
     has_file: bool = False

@@ -44,6 +44,7 @@ def open_entry(path: Path) -> tuple[Store, Bundle] | None:
         manifest = json.loads(_read_checked(path / MANIFEST))
         if manifest["checksums"] == _compute_checksums(path):
             store = Store(bare=True)
+            store.links = manifest["bundle"]["links"]
             store.use(FrameFile(path / TEXT))
             saved.attach_tables(store, path / TABLES, manifest["tables"])
             with suppress(OSError):

@@ -53,7 +53,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     links = [link for message in messages for link in needs.link_error(message)]
     links += (link for one in earlier for link in needs.link_text("earlier error", one.message))
     links = needs.merge_links(links, list_standing_links(store, failed, cib, [focus.title, *messages]))
-    links += surroundings.resolve_symlinks([*links], (effect for one in candidates for effect in one.effects))
+    links += surroundings.resolve_symlinks(store, failed, links)
 
     def read_line(proof: int | Line) -> Evidence | None:
         return next(iter(store.evidences([proof], most=1)[0]), None)

@@ -1,21 +1,19 @@
 """Find what a failed service depends on from its collected files and from the logs around its operations."""
 
-import posixpath
 import re
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.comparisons.changes.value import Failed, Link
 from pcmklog.incidents.comparisons.objects import NamedObject, is_general, list_directories, list_objects
-from pcmklog.state.history.change import Change, is_within
 from pcmklog.state.host.boots.dependencies import list_stop_dependencies
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.collected.symlinks import follow_symlinks, map_symlinks
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.peers.peer_files import FileLine, read_etc_files
 from pcmklog.store import Store
 
 MAX_FILES, MAX_LINES = 30, 200  # of the files in each round, and of the lines in each file
-MAX_SYMLINKS = 100  # the latest are resolved
 VALUE_KINDS = ("path", "address", "subnet", "host", "port", "interface", "user", "unit")
 UNIT_DIRECTORY = "/etc/systemd/system"
 OPERATION_S = 30.0  # before its failure, in which an agent switches to the account of its service
@@ -73,12 +71,8 @@ def link_companions(store: Store, failed: Failed, units: Collection[str]) -> Ite
         yield Link("companion", NamedObject("unit", dependency.step.name.removesuffix(".service")))
 
 
-def resolve_symlinks(links: Sequence[Link], effects: Iterable[Change]) -> Iterator[Link]:
-    """Yield the paths to which the needed ones lead through the symbolic links that logged commands made."""
-    made = (one for one in effects if one.call.program == "ln" and len(one.call.operands) > 1)
-    for symlink, target in [*{one.target: one.call.operands[0] for one in made}.items()][-MAX_SYMLINKS:]:
-        place = posixpath.normpath(posixpath.join(posixpath.dirname(symlink), target))
-        for link in links:
-            if link.needed and link.needed.kind == "path" and is_within(link.needed.name, symlink):
-                resolved = NamedObject("path", place + link.needed.name.removeprefix(symlink))
-                yield Link("symlink", resolved)
+def resolve_symlinks(store: Store, failed: Failed, links: Sequence[Link]) -> list[Link]:
+    """Return the paths to which the needed ones lead through symbolic links."""
+    symlinks = map_symlinks(store, failed.node, failed.at)
+    paths = (link.needed.name for link in links if link.needed and link.needed.kind == "path")
+    return [Link("symlink", NamedObject("path", to)) for path in paths for _, to in follow_symlinks(symlinks, path)]

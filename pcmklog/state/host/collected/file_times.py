@@ -4,6 +4,7 @@ Source: add_dir_listing of sos 4.12.0; bin/supportconfig of supportutils 3.2.12;
 """
 
 import posixpath
+import re
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ from pcmklog.store import Store
 
 LISTING = CommandOutput.named("ls [a-zA-Z]+")
 # A file that is older than six months has its year in place of a time, and is of no interest.
-FILE = compile_lazily(r"-[-rwxsStT]{9}.*? ((?:\d{4}-\d\d-\d\d|[A-Z][a-z]{2} [ \d]\d) \d\d:\d\d) (\S.*)")
+FILE = compile_lazily(r"-[-rwxsStT]{9}.*? ((?:\d{4}-\d\d-\d\d|[A-Z][a-z]{2} [ \d]\d) \d\d:\d\d) (?P<name>\S.*)")
 PRECISION_S = 60.0
 
 
@@ -30,16 +31,16 @@ class FileTime(NamedTuple):
 def read_file_times(store: Store, node: str | None, is_wanted: Callable[[str], bool]) -> Iterator[FileTime]:
     """Yield the times of the wanted files of a node."""
     for lines in read_node_outputs(store, node, LISTING):
-        for path, time, proof in _parse_listing(lines):
-            if is_wanted(path) and (ts := get_clock(store, node).read_time(f"{time}:00")) is not None:
+        for path, found, proof in parse_listing(lines, FILE):
+            if is_wanted(path) and (ts := get_clock(store, node).read_time(f"{found[1]}:00")) is not None:
                 yield FileTime(path, ts, proof)
 
 
-def _parse_listing(lines: NumberedLines) -> Iterator[tuple[str, str, Line]]:
-    """Yield path, time and line of the regular files; the listing of a single folder does not name that."""
+def parse_listing(lines: NumberedLines, entry: re.Pattern[str]) -> Iterator[tuple[str, re.Match[str], Line]]:
+    """Yield the path, match and line of some entries; the listing of a single folder does not name that."""
     folder = ""
     for proof, text in lines:
         if text.startswith("/") and text.endswith(":"):
             folder = text[:-1]
-        elif (found := FILE.match(text)) and (path := posixpath.join(folder, found[2])).startswith("/"):
-            yield path, found[1], proof
+        elif (found := entry.match(text)) and (path := posixpath.join(folder, found["name"])).startswith("/"):
+            yield path, found, proof

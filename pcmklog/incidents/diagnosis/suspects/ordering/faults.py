@@ -35,6 +35,7 @@ class _TieFields(TypedDict):
     resource: str
     daemon: str
     thing: str
+    link: str
     service: str
     inferred_from: str
     has_file: bool
@@ -67,6 +68,7 @@ def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
         resource=victim.name,
         daemon="" if victim.failure.is_operation else victim.daemon,
         thing=tie.provided_name if is_proven else "",
+        link=tie.thing.link if is_proven else "",
         service=tie.provided_service if is_proven else "",
         inferred_from=tie.inferred_from,
         has_file=tie.unit.has_file,

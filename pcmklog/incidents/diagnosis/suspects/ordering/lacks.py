@@ -16,6 +16,7 @@ from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.state.host.boots.unit_survey import read_unit_settings
 from pcmklog.state.host.collected.inventory import find_inventory, read_interfaces
+from pcmklog.state.host.collected.symlinks import follow_symlinks, map_symlinks
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.outside.units import map_units
@@ -52,12 +53,16 @@ class Lack(NamedTuple):
 
 
 class UsedThing(NamedTuple):
-    """A path, address, host, port or device that an error or the configuration names, with the lines that do."""
+    """A path, address, host, port or device that an error or the configuration names, with the lines that do.
+
+    If the named path only leads to this one, `link` is the symbolic link in it.
+    """
 
     kind: str
     value: str
     is_in_error: bool = False
     proofs: tuple[Line, ...] = ()
+    link: str = ""
 
 
 @cache
@@ -89,7 +94,16 @@ def list_used_things(failure: Failure, errors: Iterable[str]) -> list[UsedThing]
     elif failure.unit and failure.node:
         things += list_daemon_things(failure.store, failure.unit, failure.node)
     things += _list_addresses_of_hosts(failure.store, failure.node, things)
+    things += _list_link_targets(failure, things)
     return [*{(thing.kind, thing.value): thing for thing in reversed(things)}.values()][::-1]
+
+
+def _list_link_targets(failure: Failure, things: Iterable[UsedThing]) -> list[UsedThing]:
+    """Return the paths to which the used paths lead through symbolic links."""
+    paths = [thing for thing in things if thing.kind == "path"]
+    links = map_symlinks(failure.store, failure.node, failure.at) if paths and failure.node else {}
+    hops = ((thing, [*follow_symlinks(links, thing.value)]) for thing in paths)
+    return [thing._replace(value=target, link=way[0][0]) for thing, way in hops for _, target in way]
 
 
 def _list_error_things(errors: Iterable[str]) -> Iterator[UsedThing]:
