@@ -8,6 +8,8 @@ from pcmklog.incidents.claims.concluded import UnitOutOfOrder, UnitStartedLate
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names
+from pcmklog.incidents.sequences.unit_ranking import UnitRanking, find_victim
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BOOT_S, SLACK_S, list_boot_spans
 from pcmklog.state.host.boots.sequence_steps import list_host_steps
 from pcmklog.state.host.boots.starting_units import list_starting_units
@@ -70,11 +72,18 @@ def select_units(
     overlaps = dict(_list_late_units(own, failure) if own.is_startup else _list_stopped_units(own, failure))
     causes = {unit.name: unit for unit in (_show_cause(need, [own, *others], overlaps) for need in needs)}
     named = {name for need in needs for name in list_unit_names(store, need)}
-    candidates = [name for name in overlaps if name not in named and not own.steps[name].is_base_system]
-    return [
-        *causes.values(),
-        *(ShownUnit(name, overlaps[name], _map_times([own, *others], name)) for name in candidates),
-    ]
+    candidates = [name for name in overlaps if name not in named]
+    if not candidates:
+        return [*causes.values()]
+    resource = strip_instance(failure.resource)
+    victim = find_victim(store, incident, failing.node, resource, failure.at) if incident else None
+    ranking = UnitRanking(own, others, resource, victim)
+    shown = [*causes.values()]
+    for name in ranking.rank(candidates):
+        thing = ranking.find_shared_thing(name)
+        provides, link = (thing.value, thing.link) if thing else ("", "")
+        shown.append(ShownUnit(name, overlaps[name], _map_times([own, *others], name), provides=provides, link=link))
+    return shown
 
 
 def _is_proven_in(need: NeededUnit, units: SequenceUnits) -> bool:
@@ -101,8 +110,8 @@ def _show_cause(need: NeededUnit, columns: Sequence[SequenceUnits], overlaps: Ma
         times[own.sequence.id] = times[own.sequence.id]._replace(ready=claim.at, ready_proof=proof)
     elif proof is not None:
         times.setdefault(own.sequence.id, UnitTimes(None, claim.at, proof))
-    provides = claim.thing if isinstance(claim, UnitOutOfOrder) else ""
-    return ShownUnit(name, overlap, times, is_cause=True, provides=provides)
+    provides, link = (claim.thing, claim.link) if isinstance(claim, UnitOutOfOrder) else ("", "")
+    return ShownUnit(name, overlap, times, is_cause=True, provides=provides, link=link)
 
 
 def _map_times(columns: Sequence[SequenceUnits], name: str) -> dict[int, UnitTimes]:
@@ -131,6 +140,7 @@ def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator
     ends = {name: times.done for name, times in units.times.items() if times.done is not None}
     restarts = store.events("unit.restart_scheduled", node=node)
     restarted = {event.fields.get("unit") for event in restarts if units.since <= (event.ts or inf) <= units.until}
+    margin = 0.0 if failure.resource else SLACK_S  # most units start in the same second as Corosync
     for name, times in [*units.times.items()]:
         step = units.steps[name]
         if not _is_of_host(store, step, (".service", ".mount")):
@@ -146,7 +156,7 @@ def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator
                 yield name, "queued"
         elif times.done is None or times.has_failed:
             continue
-        elif failure.began < times.done <= failure.at and is_of_boot:
+        elif failure.began + margin < times.done <= failure.at and is_of_boot:
             yield name, "late"
         elif times.done <= failure.began and not step.is_base_system:
             units.add_readiness(name)
