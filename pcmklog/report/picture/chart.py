@@ -106,7 +106,7 @@ class _Painter:
         height = round(self._y) + 10
         paper = Box(0, 0, WIDTH, height, COLOURS["surface"])
         shapes = [paper, *ground, *self._back, *folds, *self._front]
-        return Scene(WIDTH, height, spell_plainly(headline), shapes, has_pale_colours=True)
+        return Scene(WIDTH, height, spell_plainly(headline), shapes)
 
     def _advance(self, height: float) -> float:
         """Reserve some height, and return its middle."""

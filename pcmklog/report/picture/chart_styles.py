@@ -21,7 +21,7 @@ class BarStyle(NamedTuple):
         if self.is_line:
             return Box(left, middle - 1, width, 2, self.fill)
         box = Box(left, middle - height / 2, width, height, self.fill, outline=self.outline, dash=self.is_dashed)
-        return box._replace(hatch="/", ink=COLOURS["line"]) if self.is_hatched else box._replace(radius=4)
+        return box._replace(is_hatched=True) if self.is_hatched else box._replace(radius=4)
 
 
 def _name_colours(colour: int, *, is_fault: bool = False) -> tuple[str, str]:

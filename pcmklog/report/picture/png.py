@@ -11,7 +11,7 @@ from PIL import Image, ImageDraw
 
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.fonts import find_missing_characters, split_by_font
-from pcmklog.report.picture.shapes import Box, Circle, Polyline, Scene, Shape, TextLabel
+from pcmklog.report.picture.shapes import HATCH_COLOUR, HATCH_WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel
 from pcmklog.report.picture.svg import build_main_scene
 
 SCALE = 2
@@ -36,10 +36,7 @@ def draw(drawn: Scene) -> bytes:
     for shape in drawn.shapes:
         _paint(image, brush, shape, scale)
     out = io.BytesIO()
-    if drawn.has_pale_colours:
-        image.save(out, "PNG")
-    else:
-        image.quantize(256, dither=Image.Dither.NONE).save(out, "PNG", optimize=True)
+    image.save(out, "PNG")
     return out.getvalue()
 
 
@@ -65,11 +62,7 @@ def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: 
         ends = (x - radius, y - radius, x + radius, y + radius)
         brush.ellipse(ends, shape.fill, shape.stroke, max(1, round(shape.thick * scale)))
     elif isinstance(shape, Polyline):
-        points = [(x * scale, y * scale) for x, y in shape.points]
-        if shape.fill:
-            brush.polygon(points, shape.fill, shape.stroke, max(1, round(shape.thick * scale)))
-        else:
-            _line(brush, points, shape, scale)
+        _line(brush, [(x * scale, y * scale) for x, y in shape.points], shape, scale)
     else:
         _text(brush, shape, scale)
 
@@ -80,26 +73,13 @@ def _box(image: Image.Image, box: Box, scale: int) -> None:
     fill = f"{box.fill}{round(255 * box.opacity):02x}"
     radius = round(min(box.radius, box.width / 2) * scale)
     ImageDraw.Draw(image, "RGBA").rounded_rectangle((left, top, right - 1, bottom - 1), radius, fill)
-    if not box.hatch:
+    if not box.is_hatched:
         return
     tile = Image.new("RGB", (right - left, bottom - top), box.fill)
     inner = ImageDraw.Draw(tile)
-    wide, tall, step, thick = (
-        right - left,
-        bottom - top,
-        6 * scale,
-        max(1, round((0.9 if box.hatch == "x" else 1.3) * scale)),
-    )
-    for at in range(-tall - step, wide + step, step):
-        if box.hatch in "/x":
-            inner.line((at, tall, at + tall, 0), box.ink, thick)
-        if box.hatch in "\\x":
-            inner.line((at, 0, at + tall, tall), box.ink, thick)
-    for y in range(step // 2, tall, step):
-        if box.hatch == "-":
-            inner.line((0, y, wide, y), box.ink, thick)
-        for x in range(step // 2, wide if box.hatch == "." else 0, step):
-            inner.rectangle((x, y, x + thick, y + thick), box.ink)
+    step = 6 * scale
+    for at in range(-tile.height - step, tile.width + step, step):
+        inner.line((at, tile.height, at + tile.height, 0), HATCH_COLOUR, round(HATCH_WIDTH * scale))
     image.paste(tile, (left, top))
 
 

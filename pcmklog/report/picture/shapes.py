@@ -6,19 +6,19 @@ from typing import NamedTuple
 from pcmklog.report.picture.palette import COLOURS
 
 WIDTH = 1200
-INK, PAPER = COLOURS["ink"], COLOURS["surface"]
+INK = COLOURS["ink"]
+HATCH_COLOUR, HATCH_WIDTH = COLOURS["line"], 1.3
 
 
 class Box(NamedTuple):
-    """A rectangle; `hatch` as plotly names it, white on the colour unless `ink` is given."""
+    """A rectangle in a drawing, with its fill and outline."""
 
     x: float
     y: float
     width: float
     height: float
     fill: str
-    hatch: str = ""
-    ink: str = PAPER
+    is_hatched: bool = False
     told: str = ""
     radius: float = 0.0
     outline: str = ""
@@ -27,13 +27,12 @@ class Box(NamedTuple):
 
 
 class Polyline(NamedTuple):
-    """A line through several points, or a polygon if `fill` is given."""
+    """A line through several points."""
 
     points: tuple[tuple[float, float], ...]
     stroke: str
     thick: float = 1.0
     dash: bool = False
-    fill: str = ""
     told: str = ""
 
 
@@ -81,4 +80,3 @@ class Scene:
     height: int
     title: str
     shapes: list[Shape] = field(default_factory=list)
-    has_pale_colours: bool = False  # which a palette of 256 colours would merge

@@ -8,17 +8,14 @@ from pcmklog.report.chart.layout.measure import CODE_SCALE
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.chart import build_incident_scene, find_charted_incident
-from pcmklog.report.picture.shapes import Box, Circle, Polyline, Scene, Shape, TextLabel
+from pcmklog.report.picture.shapes import HATCH_COLOUR, HATCH_WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel
 
 FONTS = "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', 'DejaVu Sans', Arial, sans-serif"
 NAME_FONTS = "ui-monospace, Menlo, Consolas, 'Liberation Mono', monospace"
-HATCHES = {
-    "/": "M-1 1L1 -1M0 6L6 0M5 7L7 5",
-    "\\": "M-1 5L1 7M0 0L6 6M5 -1L7 1",
-    "x": "M0 6L6 0M0 0L6 6",
-    "-": "M0 3H6",
-    ".": "M2 3H4",
-}
+HATCHING = (
+    '<pattern id="hatching" width="6" height="6" patternUnits="userSpaceOnUse">'
+    f'<path d="M-1 1L1 -1M0 6L6 0M5 7L7 5" stroke="{HATCH_COLOUR}" stroke-width="{HATCH_WIDTH}" fill="none"/></pattern>'
+)
 
 
 def render(report: Report) -> str:
@@ -35,30 +32,15 @@ def build_main_scene(report: Report) -> Scene:
 
 def draw(drawn: Scene) -> str:
     """Render a drawing as well-formed, self-contained SVG."""
-    used = {(shape.hatch, shape.ink) for shape in drawn.shapes if isinstance(shape, Box) and shape.hatch}
-    names = {pair: f"hatch{number}" for number, pair in enumerate(sorted(used))}
-    body = "".join(line for shape in drawn.shapes for line in _shape(shape, names))
+    body = "".join(line for shape in drawn.shapes for line in _shape(shape))
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {drawn.width} {drawn.height}" '
         f'width="{drawn.width}" height="{drawn.height}" font-family="{escape(FONTS)}" role="img">'
-        f"<title>{_text(drawn.title)}</title><defs>{''.join(_patterns(names))}</defs>\n{body}</svg>\n"
+        f"<title>{_text(drawn.title)}</title><defs>{HATCHING}</defs>\n{body}</svg>\n"
     )
 
 
-def get_hatch_width(hatch: str) -> float:
-    """Return the line width of a hatch pattern."""
-    return 0.9 if hatch == "x" else 1.3
-
-
-def _patterns(names: dict[tuple[str, str], str]) -> Iterator[str]:
-    for (hatch, ink), name in names.items():
-        yield (
-            f'<pattern id="{name}" width="6" height="6" patternUnits="userSpaceOnUse">'
-            f'<path d="{HATCHES[hatch]}" stroke="{ink}" stroke-width="{get_hatch_width(hatch)}" fill="none"/></pattern>'
-        )
-
-
-def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
+def _shape(shape: Shape) -> Iterator[str]:
     if isinstance(shape, TextLabel):
         style = f'font-size="{shape.size:g}" fill="{shape.colour}"' + (' font-weight="700"' if shape.bold else "")
         if shape.backdrop:
@@ -70,8 +52,8 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
     if isinstance(shape, Box):
         place = f'x="{shape.x:.1f}" y="{shape.y:.1f}" width="{shape.width:.1f}" height="{shape.height:.1f}"'
         yield f'<rect {place} fill="{shape.fill}"{_format_box_style(shape)}>{told}</rect>\n'
-        if shape.hatch:
-            yield f'<rect {place} fill="url(#{names[shape.hatch, shape.ink]})" pointer-events="none"/>\n'
+        if shape.is_hatched:
+            yield f'<rect {place} fill="url(#hatching)" pointer-events="none"/>\n'
     elif isinstance(shape, Circle):
         place = f'cx="{shape.x:.1f}" cy="{shape.y:.1f}" r="{shape.radius:g}"'
         style = f'fill="{shape.fill}" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"'
@@ -79,8 +61,8 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
     elif isinstance(shape, Polyline):
         points = "L".join(f"{x:.1f} {y:.1f}" for x, y in shape.points)
         dash = ' stroke-dasharray="4 3"' if shape.dash else ""
-        style = f'fill="{shape.fill or "none"}" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"{dash}'
-        yield f'<path d="M{points}{"Z" if shape.fill else ""}" {style}>{told}</path>\n'
+        style = f'fill="none" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"{dash}'
+        yield f'<path d="M{points}" {style}>{told}</path>\n'
 
 
 def _format_runs(label: TextLabel) -> str:
