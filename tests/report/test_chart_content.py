@@ -48,6 +48,7 @@ def test_a_late_unit_has_a_row_an_arrow_back_in_time_and_a_good_startup():
         ("mariadb.service", "52:51", "api", "52:31", True),
         ("mariadb.service", "52:09", "api", "52:30", False),
     ]
+    assert [bar[3] for bar in list_bars(find_row(chart, "Last good startup"))] == ["Member with quorum"]
     assert list_bars(find_row(chart, "app2", "api"), "fault") == [("fault", "52:31", "52:34", "Start failed")]
     assert [bar[:3] for bar in list_bars(find_row(chart, "app2", "Host"), "operation", "silent")] == [
         ("operation", "51:36", "51:40"),
@@ -98,7 +99,7 @@ def test_daemons_are_a_tree_and_those_that_failed_have_rows():
 def test_a_mismatch_shows_both_startups_with_their_versions():
     chart = get_chart(MISMATCH)
     assert [find_row(chart, node, "Corosync")["remark"] for node in ("node1", "node2")] == ["ver: 0", "ver: 1"]
-    assert list_bars(find_row(chart, "node1", "Pacemaker"), "operation")[0][1:3] == ("40:47", "41:08")
+    assert list_bars(find_row(chart, "node1", "Pacemaker"), "operation")[0][1:3] == ("40:46", "41:08")
     assert [bar[1:3] for bar in list_bars(find_row(chart, "node2", "Pacemaker"), "waiting")] == [
         ("41:25", "42:52"),
         ("42:52", "44:53"),
@@ -166,7 +167,34 @@ def list_members(at, count):
     ]
 
 
+MCP_HINT = "Use the Pacemaker init script to complete Pacemaker startup"
 IDLE = "pacemaker-controld[65]:  notice: State transition S_TRANSITION_ENGINE -> S_IDLE"
+
+
+def test_an_attempt_that_died_is_followed_by_a_gap_and_has_an_arrow_from_the_later_corosync(tmp_path):
+    """Pacemaker 1.1.3 logs neither the start of pacemakerd nor its forks."""
+    lines = [
+        (7, "pacemakerd: [33]: info: Invoked: pacemakerd"),
+        (14, "corosync[43]:   [MAIN  ] Corosync Cluster Engine ('1.2.8'): started and ready to provide service."),
+        (14, "corosync[43]:   [pcmk  ] info: process_ais_conf: Enabling MCP mode: " + MCP_HINT),
+        (14, "corosync[43]:   [pcmk  ] info: pcmk_startup: CRM: Initialized"),
+        (14, "corosync[43]:   [SERV  ] Service engine loaded: Pacemaker Cluster Manager 1.1.3"),
+        (15, "corosync[43]:   [MAIN  ] Completed service synchronization, ready to provide service."),
+        (18, "pacemakerd: [55]: info: Invoked: pacemakerd"),
+        (19, "corosync[43]:   [pcmk  ] info: pcmk_ipc: Recorded connection 0x1f3c for crmd/66"),
+        (19, "crmd: [66]: notice: ais_dispatch_message: Membership 8: quorum acquired"),
+        (80, "crmd: [66]: WARN: do_log: FSA: Input I_DC_TIMEOUT from crm_timer_popped() received in state S_PENDING"),
+    ]
+    chart = analyze_lines(tmp_path, {"n1": lines})
+    bars = list_bars(find_row(chart, "n1", "Pacemaker"), "fault", "operation", "running", "waiting")
+    assert bars[:2] == [
+        ("fault", "00:07", "00:08", "Failed attempt to start"),
+        ("operation", "00:18", "00:19", "Start"),
+    ]
+    assert list_arrows(chart) == [("Corosync", "00:15", "Pacemaker", "00:07", True)]
+    # The good startup is aligned with the attempt, so its Corosync runs before its Pacemaker.
+    good = [list_bars(find_row(chart, "A good startup", title))[0][:2] for title in ("Corosync", "Pacemaker")]
+    assert good == [("running", chart["began"][14:19]), ("operation", "00:07")]
 
 
 def test_nodes_with_the_same_history_share_a_lane(tmp_path):

@@ -56,6 +56,18 @@ def test_a_broken_order_is_an_arrow_back_in_time():
     assert arrow["source"]["at"] > arrow["target"]["at"]
 
 
+def test_an_order_whose_first_step_never_came_has_a_vertical_arrow():
+    chart = get_chart(MIXED, "s4")
+    rows, (arrow,) = map_rows(chart), chart["arrows"]
+    assert (arrow["source"]["row"], arrow["target"]["row"]) == (rows["Pacemaker"]["key"], rows["Corosync"]["key"])
+    assert arrow["source"]["at"] == arrow["target"]["at"]
+
+
+def test_the_version_of_the_plugin_is_labelled_only_if_the_nodes_differ():
+    charts = [get_chart(MIXED, "s1"), get_chart(MIXED, "s3"), get_chart(LATE_DATABASE, "s6")]
+    assert [map_rows(chart)["Corosync"]["remark"] for chart in charts] == ["ver: 0", "ver: 1", ""]
+
+
 def test_a_whole_second_keeps_the_order_of_a_clean_shutdown_and_gets_no_fraction():
     rows = map_rows(get_chart(LATE_DATABASE, "s3"))
     stops = {name: bar for name, row in rows.items() for bar in row["bars"] if bar["kind"] == "operation"}

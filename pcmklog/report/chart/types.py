@@ -1,5 +1,6 @@
 """The content of a chart, as the JSON report stores it.  It has times and words, but no positions or colours."""
 
+from collections.abc import Iterator, Sequence
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.report.narrative.types import Place, Prose
@@ -44,6 +45,13 @@ class Row(TypedDict):
     has_side_labels: NotRequired[bool]  # the label of a short operation is drawn next to it
     depth: NotRequired[int]  # in the tree of who forked whom
     details: NotRequired[list[Row]]  # the rows that a click shows below this one
+
+
+def list_rows(rows: Sequence[Row]) -> Iterator[Row]:
+    """Yield some rows, each followed by its details."""
+    for row in rows:
+        yield row
+        yield from list_rows(row.get("details", ()))
 
 
 class Lane(TypedDict):

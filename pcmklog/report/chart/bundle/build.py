@@ -16,7 +16,7 @@ from pcmklog.report.chart.bundle.services import draw_outages, draw_places, list
 from pcmklog.report.chart.content.history import find_extent
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Period, Track, name_all
-from pcmklog.report.chart.types import Chart, Row, RowKind
+from pcmklog.report.chart.types import Chart, Row, list_rows
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
@@ -29,13 +29,6 @@ MAX_ITEMS = 2000
 MAX_SERVICES = 24  # beyond this number, the services that were only started share a lane
 MAX_RESOURCE_ROWS = 200
 MARGIN, MIN_MARGIN_S = 0.01, 0.5
-ROW_TITLES: dict[RowKind, str] = {
-    "host": "Host",
-    "corosync": "Corosync",
-    "pacemaker": "Pacemaker",
-    "fencing": "Fencing",
-    "administration": "Administration",
-}
 
 
 def build_bundle_chart(
@@ -60,13 +53,6 @@ def build_bundle_chart(
         row["key"] = f"r{next(numbers)}"
     merged: Chart = {**charts[0], "lanes": lanes}
     return merged
-
-
-def list_rows(rows: Sequence[Row]) -> Iterator[Row]:
-    """Yield some rows, each followed by its details."""
-    for row in rows:
-        yield row
-        yield from list_rows(row.get("details", ()))
 
 
 def _choose_frame(stores: Sequence[Store], within: Frame) -> Frame | None:
@@ -149,11 +135,7 @@ class _ClusterChart:
         lanes = {node: build_node_lane(self._store, node, self._frame) for node in self._nodes}
         for address, entries in self._entries.items():
             if address.lane == "node":
-                lane = lanes[address.name]
-                track = lane.find_track(address.row) or lane.add_track(
-                    Track(address.row, [ROW_TITLES[address.row]], [])
-                )
-                self._tracks[address] = track
+                track = self._tracks[address] = lanes[address.name].ensure_track(address.row)
                 if address.row == "fencing":
                     track.periods += draw_fencing_waits(entries)
         resources = self._rank_resources()

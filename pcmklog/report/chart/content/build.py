@@ -52,7 +52,9 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     frame, by_node = focus.frame, {lane.node: lane for lane in lanes if lane.node}
     anchors = add_findings(case, by_node, focus.failed, frame)
     failing = by_node.get(waterfall["failing"]["node"]) if waterfall else None
-    broken = draw_broken_order(case.store, waterfall, failing, frame) if waterfall and failing else None
+    broken = None
+    if waterfall and failing:
+        broken = draw_broken_order(case.store, waterfall["failing"], waterfall["broken"], failing, frame)
     arrows = [
         broken or _draw_refusal(case, anchors, by_node) or _draw_effect(case, anchors),
         *_draw_fencing(case, focus, by_node),

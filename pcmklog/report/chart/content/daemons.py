@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S
-from pcmklog.parsers.daemons import get_family
+from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_family
 from pcmklog.report.chart.content.entries import SAME_EVENT_S, list_citing_entries, list_entries
 from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
 from pcmklog.report.chart.content.pauses import list_corosync_pauses, list_machine_pauses
@@ -23,8 +23,8 @@ from pcmklog.report.chart.content.tracks import (
     name_all,
     stack_periods,
 )
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRunRow, read_runs
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import PACEMAKER
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
@@ -36,6 +36,7 @@ ENDS = ("daemon-killed", "daemon-exited", "daemon-failed", "daemon-vanished", "s
 MAX_ROWS = 6  # of daemons that ended in an unusual way; Pacemaker has as many children
 MAX_DEPTH = 4
 MIN_LOOP, SHORT_RUN_S = 5, 30.0  # so many runs that failed within this time share a bar
+PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
 
 
@@ -56,7 +57,9 @@ def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
         own = [life for life in lives if life.run.role == role]
         if periods := _stack_lives(store, node, own, frame):
             periods = stack_periods(frame, periods, list_corosync_pauses(store, node, frame))
-            tracks.append(Track("corosync", [title], periods, tuple({life.run.daemon: None for life in own})))
+            names = tuple({life.run.daemon: None for life in own})
+            stacks = {_map_differing_stacks(store).get(life.run.stack): None for life in own}
+            tracks.append(Track("corosync", [title], periods, names, ", then ".join(filter(None, stacks))))
     others = [life for life in lives if life.run.role not in MEMBERSHIP_ROLES]
     tree = _build_tree(store, node, others, frame)
     of_pacemaker = [track for track in tree if get_family(track.names[0]) == "pacemaker"]
@@ -72,6 +75,21 @@ def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
     return [*tracks, *unusual[:MAX_ROWS]]
 
 
+def drop_details(track: Track) -> Track:
+    """Return the row of Corosync or Pacemaker without its daemons and their count."""
+    return replace(track, details=[], remark=track.remark if track.kind == "corosync" else "")
+
+
+@once
+def _map_differing_stacks(store: Store) -> dict[str | None, str]:
+    """Return the label of each stack, if the nodes have not all used the plugin in the same way."""
+    used = {(run.node, run.stack) for run in read_runs(store) if run.role == MESSAGING and run.stack}
+    nodes, stacks = {node for node, _ in used}, {stack for _, stack in used}
+    if len(nodes) < 2 or len(stacks) < 2 or stacks.isdisjoint(PLUGIN_VERSIONS):
+        return {}
+    return {stack: PLUGIN_VERSIONS.get(stack, "CMAN" if stack == "cman" else "no plugin") for stack in stacks}
+
+
 def _list_named_ends(tracks: Iterable[Track]) -> Iterator[Period]:
     """Yield the failures of the daemons that have no row of their own."""
     for track in tracks:
@@ -83,26 +101,53 @@ def _list_named_ends(tracks: Iterable[Track]) -> Iterator[Period]:
 @once
 def _index_lives(store: Store) -> SpanIndex[_Life]:
     lives = []
-    runs = (run for run in read_runs(store) if run.how != "unknown" and _find_first_time(run) is not None)
-    for own in group_rows(runs, "node", "daemon").values():
+    # Some versions log no more of pacemakerd than that it was invoked.  It has died only if no step followed.
+    dead = {one.mcp for one in list_sequences(store) if not one.steps and one.outcome in BAD_OUTCOMES}
+    runs = (run for run in read_runs(store) if run.how != "unknown" or run.id in dead)
+    for own in group_rows((run for run in runs if _find_first_time(run) is not None), "node", "daemon").values():
         own.sort(key=_find_first_time)
         previous_end = -inf
         for place, run in enumerate(own):
-            first = _find_first_time(run)
-            since = (
-                min(max(find_logged(store, run.node, first).since, previous_end), first) if run.began is None else first
-            )
-            until = (
-                coalesce(run.ended, run.last, first)
-                if run.how != "running"
-                else _find_open_end(store, run, own[place + 1 : place + 2])
-            )
+            since = first = _find_first_time(run)
+            if run.began is None and run.how not in NO_START:
+                since = min(max(_find_earliest_start(store, run), previous_end), first)
+            until = coalesce(run.ended, run.last, first)
+            if run.how == "running":
+                until = _find_open_end(store, run, own[place + 1 : place + 2])
             end = _find_end(store, run)
             if end and not end.is_coarse:  # within a whole second, the run keeps its place among the other steps
                 until = end.ts
-            lives.append(_Life(run, first if run.how == "refused" else since, max(until, since), end))
-            previous_end = previous_end if run.how == "refused" else until
+            lives.append(_Life(run, since, max(until, since), end))
+            previous_end = previous_end if run.how in NO_START else until
     return SpanIndex(lives, lambda life: (life.run.node, life.since, life.until))
+
+
+def _find_earliest_start(store: Store, run: DaemonRunRow) -> float:
+    """Return since when a daemon may have run whose start is not logged."""
+    first = _find_first_time(run)
+    since = find_logged(store, run.node, first).since
+    if run.role not in PACEMAKER_CHILDREN or run.adopted:
+        return since
+    # Pacemaker's daemons cannot be older than the last startup of the whole stack.
+    earlier = index_sequences(store).select(run.node, Frame(since, first))
+    startups = (one for one in earlier if one.kind == "startup" and one.has_pacemaker)
+    return max([since, *(find_pacemaker_start(store, one)[0] for one in startups if "messaging" in one.layers)])
+
+
+def find_pacemaker_start(store: Store, sequence: SequenceRecord) -> tuple[float, int | None]:
+    """Return the time and the line at which Pacemaker's part of a sequence began."""
+    steps = (step for step in sequence.steps if "pacemaker" in (get_family(step.daemon), get_family(step.process)))
+    starts: list[tuple[float, int | None]] = [(step.ts, step.event) for step in steps]
+    run = _map_runs(store).get(sequence.mcp)
+    if run and run.began is not None and run.began >= sequence.began:  # some versions log no step of pacemakerd
+        starts.append((run.began, run.began_event))
+    first_event = sequence.steps[0].event if sequence.steps else None
+    return min(starts, key=lambda start: start[0], default=(sequence.began, first_event))
+
+
+@once
+def _map_runs(store: Store) -> dict[int | None, DaemonRunRow]:
+    return {run.id: run for run in read_runs(store)}
 
 
 def _find_end(store: Store, run: DaemonRunRow) -> Entry | None:
@@ -130,7 +175,7 @@ def _find_first_time(run: DaemonRunRow) -> float:
 def _find_open_end(store: Store, run: DaemonRunRow, following: Sequence[DaemonRunRow]) -> float:
     """Return until when a daemon ran whose end is not logged.  If another run follows, its end is missing."""
     last: float = coalesce(run.last, _find_first_time(run))
-    if any(other.how != "refused" for other in following):
+    if any(other.how not in NO_START for other in following):
         return last
     return find_logged(store, run.node, last).until
 
@@ -142,6 +187,7 @@ def _stack_lives(store: Store, node: str, lives: Sequence[_Life], frame: Frame) 
     phases = (period for life in single for period in _list_phases(store, life))
     return stack_periods(
         frame,
+        _list_attempts(single),
         _list_running(store, node, single),
         phases,
         _list_ends(single),
@@ -163,9 +209,19 @@ def _draw_loop(lives: Sequence[_Life], others: Sequence[_Life]) -> Period:
     return Period("fault", lives[0].since, max(life.until for life in lives), labels, proof, first.node)
 
 
+def _list_attempts(lives: Iterable[_Life]) -> Iterator[Period]:
+    """Yield the attempts to start that came to nothing.  One that was refused at once has only the tick of its end."""
+    labels = label("Failed attempt to start", "Failed attempt")
+    for run, since, until, _ in lives:
+        if run.how == "unknown" and since == until and since.is_integer():  # it happened within this whole second
+            yield Period("fault", since, since + SLACK_S, labels, run.began_event, run.node)
+        elif run.how == "unknown" or (run.how == "refused" and since < until):
+            yield Period("fault", since, until, labels, run.began_event, run.node)
+
+
 def _list_running(store: Store, node: str, lives: Iterable[_Life]) -> Iterator[Period]:
     for run, since, until, _ in lives:
-        if run.how != "refused":
+        if run.how not in NO_START:
             proof = coalesce(run.began_event, run.last_event, run.ended_event)
             period = Period("running", since, until, label("Running"), proof, node)
             yield from intersect_periods([period], list_logged(store, node))
@@ -175,7 +231,7 @@ def _list_running(store: Store, node: str, lives: Iterable[_Life]) -> Iterator[P
 def _list_phases(store: Store, life: _Life) -> Iterator[Period]:
     """Yield the start and the stop of a daemon."""
     run = life.run
-    if run.began is not None and run.how != "refused":
+    if run.began is not None and run.how not in NO_START:
         ready = min(max(coalesce(run.ready, run.began), run.began), life.until)
         start = Period("operation", run.began, ready, label("Start"), run.began_event, run.node)
         if respawn := _find_respawn(store, run.node, run.daemon, run.began):
@@ -219,6 +275,8 @@ def _list_ends(lives: Iterable[_Life]) -> Iterator[Period]:
         elif run.how in ("failed", "refused"):
             proof = coalesce(run.refused_event, run.ended_event, run.last_event)
             yield Period("event", until, until, label(*_word_failed_start(run)), proof, run.node, is_fault=True)
+        elif run.how == "stopped" and run.status:
+            yield Period("event", until, until, label(f"Stopped with status {run.status}"), run.ended_event, run.node)
 
 
 def _word_end(run: DaemonRunRow, end: Entry) -> tuple[str, ...]:
@@ -267,12 +325,14 @@ def _select_unusual(tree: Sequence[Track], frame: Frame, *, has_parent: bool) ->
 
 def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Frame) -> list[Period]:
     own = [life for life in lives if get_family(life.run.daemon) == "pacemaker"]
-    main = [life for life in own if life.run.role in MAIN_ROLES] or own
+    started = [life for life in own if life.run.how not in NO_START]
+    main = [life for life in started if life.run.role in MAIN_ROLES] or started
     running = stack_periods(frame, _list_running(store, node, main))
+    parents = [life for life in own if life.run.role == MCP]
     sequences = (one for one in index_sequences(store).select(node, frame) if one.has_pacemaker and one.steps)
-    phases = (_draw_startup(one) if one.kind == "startup" else _draw_shutdown(one) for one in sequences)
-    ends = _list_ends(life for life in own if life.run.role == MCP)
-    return stack_periods(frame, running, (_date_phase(store, phase) for phase in phases), ends)
+    phases = (_draw_startup(store, one) if one.kind == "startup" else _draw_shutdown(one) for one in sequences)
+    dated = (_date_phase(store, phase) for phase in phases if started)
+    return stack_periods(frame, _list_attempts(parents), running, dated, _list_ends(parents))
 
 
 def _date_phase(store: Store, phase: Period) -> Period:
@@ -287,12 +347,12 @@ def _date_phase(store: Store, phase: Period) -> Period:
     return phase._replace(began=began, ended=max(began, date(phase.ended, ["software-stopped"])))
 
 
-def _draw_startup(startup: SequenceRecord) -> Period:
+def _draw_startup(store: Store, startup: SequenceRecord) -> Period:
     """Return the start of Pacemaker.  A step that is logged only hours later does not show that it took so long."""
     own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"] or startup.steps
-    began, joined = own[0].ts, startup.find_step(JOINED)
-    last = max(step.ts for step in own if step.ts - began <= MAX_STARTUP_S)
-    period = Period("operation", began, last, label("Starting"), own[0].event, startup.node)
+    (began, proof), joined = find_pacemaker_start(store, startup), startup.find_step(JOINED)
+    last = max([began, *(step.ts for step in own if step.ts - began <= MAX_STARTUP_S)])
+    period = Period("operation", began, last, label("Starting"), proof, startup.node)
     if joined and 0 <= joined.ts - began <= MAX_STARTUP_S:
         return period._replace(ended=joined.ts, labels=label("Start and join", "Start"))
     if startup.outcome == "incomplete" and startup.ended - began > SLACK_S:

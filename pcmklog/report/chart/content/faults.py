@@ -43,7 +43,6 @@ FAMILY_ROWS = {
 }
 MAX_FINDINGS = 12
 SAME_FAULT_S = 1.5
-TITLES: dict[RowKind, str] = {"host": "Host", "corosync": "Corosync", "pacemaker": "Pacemaker"}
 
 
 def _place_finding(finding: Finding) -> ChartEntry:
@@ -154,4 +153,4 @@ def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame,
     if track := lane.find_track(kind):
         return track
     known = (track for track in build_daemon_tracks(store, lane.node or "", frame) if track.kind == kind)
-    return lane.add_track(next(known, Track(kind, [TITLES[kind]], [])))
+    return lane.add_track(next(known, Track(kind, [kind.capitalize()], [])))

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report.chart.content.daemons import cite_any_daemon
 from pcmklog.report.chart.content.entries import find_citing_entry, find_next_entry, list_entries
 from pcmklog.report.chart.content.history import find_extent, list_logged
@@ -19,6 +20,7 @@ from pcmklog.store import Store, once
 
 LONGEST_BOOT_S = 900.0
 SAME_BOOT_S = 30.0  # by which two signs of one boot may differ
+SINGLE_MOMENT_S = 1.0  # for which a host is drawn as running if all its lines have the same timestamp
 LAST_EVENT = "select max(id) as id from event where node = ? and ts = ?"
 
 
@@ -51,6 +53,8 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
         (period for shutdown in shutdowns for period in _draw_shutdown(store, shutdown, boots)),
         (_draw_boot(node, boot) for boot in boots),
     )
+    if is_excerpt(store):  # somebody chose its lines, so their absence means nothing
+        periods = [period for period in periods if period.kind not in ("running", "silent")]
     cited = (_add_proof(store, node, period) for period in periods)
     return Track("host", ["Host"], [period for period in cited if period.proof is not None])
 
@@ -61,7 +65,7 @@ def _list_running(store: Store, node: str) -> list[Frame]:
     last_line = _index_last_lines(store).last(node, inf)
     if spans and last_line and last_line.ts > spans[-1].until:
         spans[-1] = Frame(spans[-1].since, last_line.ts)
-    return spans
+    return [Frame(since, until if since < until else since + SINGLE_MOMENT_S) for since, until in spans]
 
 
 @once

@@ -34,7 +34,6 @@ MAX_MERGED_LANES = 2
 EXIT_S = 10.0  # in which the daemons exit after they have lost Corosync
 EARLIER_S = 2.0  # by which the logs of two nodes may disagree on when an incident began
 MAX_OTHERS = 64  # nodes whose history is drawn
-PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 
 
 def build_node_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
@@ -105,8 +104,6 @@ def _expand(case: IncidentContext, focus: Focus, node: str, fencings: Sequence[A
 
 def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame) -> Iterator[Track]:
     host = build_host_track(case.store, node, frame, [*list_resets(case, node)])
-    if case.is_excerpt:  # somebody chose its lines, so their absence means nothing
-        host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
     if host.periods:
         yield host
     yield from build_daemon_tracks(case.store, node, frame)
@@ -120,11 +117,11 @@ def _add_versions(case: IncidentContext, lanes: Sequence[LaneDraft], frame: Fram
     if not any(map(is_mismatch, case.report.findings)):
         return
     runs = [run for run in read_runs(case.store) if (run.began or 0.0) <= frame.until]
-    stacks = {run.node: PLUGIN_VERSIONS.get(run.stack or "", run.stack) for run in runs if run.role == MESSAGING}
-    corosync, pacemaker = ({run.node: run.version for run in runs if run.role == role} for role in (MESSAGING, MCP))
-    for kind, values in (("corosync", corosync), ("corosync", stacks), ("pacemaker", pacemaker)):
+    for kind, role in (("corosync", MESSAGING), ("pacemaker", MCP)):
+        values = {run.node: run.version for run in runs if run.role == role}
         tracks = [(track, values.get(lane.node or "")) for lane in lanes for track in lane.tracks if track.kind == kind]
-        if len({value for _, value in tracks if value}) > 1:
+        has_plugin_version = kind == "corosync" and any(track.remark for track, _ in tracks)
+        if len({value for _, value in tracks if value}) > 1 and not has_plugin_version:
             for track, value in tracks:
                 track.remark = value or ""
 

@@ -1,14 +1,14 @@
 """Show the startup or shutdown that went wrong: its broken order, and a good one to compare it with."""
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.sequences.needs import list_needs, list_unit_names, name_step
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details, find_pacemaker_start
 from pcmklog.report.chart.content.entries import find_near_entry
-from pcmklog.report.chart.content.focus import parse_time
+from pcmklog.report.chart.content.focus import NEAR_S, parse_time
+from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.resources import Subject, build_resource_tracks
@@ -24,10 +24,11 @@ from pcmklog.report.chart.content.tracks import (
 )
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall, WaterfallSequence
 from pcmklog.report.narrative.prose import capitalize, compose
+from pcmklog.report.narrative.types import Place
 from pcmklog.state.host.boots.sequence_steps import find_span
-from pcmklog.state.sequences.record import SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import SequenceRecord, Step, list_sequences
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
@@ -46,102 +47,132 @@ def list_units(case: IncidentContext, node: str) -> list[list[str]]:
     return [[unit, *sorted(list_unit_names(case.store, need) - {unit})] for unit, need in needs.items()][:MAX_UNITS]
 
 
-def draw_broken_order(store: Store, waterfall: Waterfall, lane: LaneDraft, frame: Frame) -> ArrowDraft | None:
-    """Return an arrow from the step that came too late back to the step that needed it."""
-    for order in waterfall["broken"]:
-        ends = _locate_order(store, waterfall["failing"], order, lane, frame)
-        if ends and ends[0].at >= ends[1].at:
-            late, early = ends
-            _mark_late(waterfall["failing"], late, frame)
-            length = abbreviate(late.at - early.at)
-            is_startup = waterfall["failing"]["kind"] == "startup"
-            what = "ready <length> too late" if is_startup else "<name> stopped <length> too early"
-            texts = [f"Broken order: {what}"]
-            if early.track.kind == "corosync" and find_near_entry(store, ["stop-refused"], lane.node or "", early.at):
-                texts = ["<name> was asked to stop <length> too early, and refused", "Asked <length> too early"]
-            return ArrowDraft(late, early, label(*texts, "Broken order", length=length, name=early.track.title))
+def draw_broken_order(
+    store: Store, sequence: WaterfallSequence, broken: Sequence[BrokenOrder], lane: LaneDraft, frame: Frame
+) -> ArrowDraft | None:
+    """Return an arrow from the step that came too late, or never, back to the step that needed it."""
+    record = _map_sequences(store)[sequence["id"]]
+    steps = _map_steps(sequence, record, frame, list_late_steps(store, record, broken))
+    # An arrow between two known times says more, so those orders come first.
+    for order in sorted((one for one in broken if one["then"] in steps), key=lambda one: one["first"] not in steps):
+        late, early = _locate_order(record, steps, order, lane, frame)
+        if late.at < early.at:
+            continue
+        names = {"first": order["first"], "then": order["then"]}
+        if order["first"] not in steps or late.track is early.track or early.track.kind == "daemon":
+            return ArrowDraft(late, early, label('Broken order: "<then>" before "<first>"', "Broken order", **names))
+        _mark_late(sequence, late, frame)
+        what = "ready <length> too late" if record.kind == "startup" else "<name> stopped <length> too early"
+        texts = [f"Broken order: {what}"]
+        if early.track.kind == "corosync" and find_near_entry(store, ["stop-refused"], record.node, early.at):
+            texts = ["<name> was asked to stop <length> too early, and refused", "Asked <length> too early"]
+        length = abbreviate(late.at - early.at)
+        return ArrowDraft(late, early, label(*texts, "Broken order", length=length, name=early.track.title))
     return None
+
+
+def list_late_steps(store: Store, sequence: SequenceRecord, broken: Sequence[BrokenOrder]) -> list[Step]:
+    """Return the steps that an attempt to start needed, but that came only with the next attempt."""
+    retry = index_sequences(store).find_next(sequence.node, sequence.began)
+    if not (retry and retry.kind == sequence.kind == "startup" and retry.began - sequence.ended <= NEAR_S):
+        return []
+    missing = (order["first"] for order in broken if not sequence.find_step(order["first"]))
+    return [step for name in missing if (step := retry.find_step(name))]
 
 
 def _mark_late(sequence: WaterfallSequence, late: Anchor, frame: Frame) -> None:
     """Show in the row of a unit that it was not ready from the first step of the host."""
     if late.track.kind == "unit" and sequence["kind"] == "startup":
-        ready = next(
-            (one for one in late.track.periods if one.began - ROUNDING_S <= late.at <= one.ended + ROUNDING_S), None
-        )
+        proof = ready.proof if (ready := _find_bar(late.track, late.at)) else None
         began = parse_time(sequence["steps"][0]["at"])
-        waiting = Period(
-            "waiting", began, late.at, label("Not ready"), ready and ready.proof, sequence["node"], is_fault=True
-        )
+        waiting = Period("waiting", began, late.at, label("Not ready"), proof, sequence["node"], is_fault=True)
         late.track.periods = stack_periods(frame, [waiting], late.track.periods)
 
 
+def _find_bar(track: Track, at: float) -> Period | None:
+    return next((one for one in track.periods if one.began - ROUNDING_S <= at <= one.ended + ROUNDING_S), None)
+
+
+def _map_steps(
+    sequence: WaterfallSequence, record: SequenceRecord, frame: Frame, later: Sequence[Step] = ()
+) -> dict[str, Period]:
+    """Return the steps of a sequence and some `later` ones by their names, as far as they lie in a frame."""
+    steps = {one.step: Period("event", one.ts, one.ts, [[one.step]], one.event, record.node) for one in later}
+    for step in sequence["steps"]:
+        if line := step["evidence"]:
+            name, at = step["step"], parse_time(step["at"])
+            # A step of the stack is a moment.  Its `since` is merely the time of the step before.
+            began = at if record.find_step(name) else parse_time(step["since"] or step["at"])
+            place: Place = {"node": line["node"], "file": line["file"], "line": line["line"]}
+            steps[name] = Period("operation" if began < at else "event", began, at, [[name]], place, record.node)
+    return {name: step for name, step in steps.items() if frame.since <= step.ended <= frame.until}
+
+
 def _locate_order(
-    store: Store, sequence: WaterfallSequence, order: BrokenOrder, lane: LaneDraft, frame: Frame
-) -> tuple[Anchor, Anchor] | None:
-    """Return where the first step of an order ended, and where the second began."""
-    steps = {step["step"]: step for step in sequence["steps"]}
-    first, then = steps.get(order["first"]), steps.get(order["then"])
-    if not (first and then and first["evidence"] and then["evidence"]):
-        return None
-    record = _map_sequences(store)[sequence["id"]]
-    done = parse_time(first["at"])
-    begun = parse_time(then["at"] if record.find_step(then["step"]) else then["since"] or then["at"])
-    if not (frame.overlaps(done, done) and frame.overlaps(begun, begun)):
-        return None
-    source, target = (_find_step_track(record, step, lane, frame) for step in (first, then))
-    return (Anchor(source, done), Anchor(target, begun)) if source is not target else None
+    sequence: SequenceRecord, steps: Mapping[str, Period], order: BrokenOrder, lane: LaneDraft, frame: Frame
+) -> tuple[Anchor, Anchor]:
+    """Return where the first step of an order ended, and where the second began.
+
+    If the first step has no time, both ends have the time of the second.
+    """
+    first, then = steps.get(order["first"]), steps[order["then"]]
+    source, target = (_choose_step_track(sequence, name, lane) for name in (order["first"], order["then"]))
+    for track, step in ((source, first), (target, then)):
+        if step and not _find_bar(track, step.ended):
+            track.periods = stack_periods(frame, track.periods, [step])
+    begun = max(then.began, frame.since)
+    return Anchor(source, first.ended if first else begun), Anchor(target, begun)
 
 
-def _find_step_track(sequence: SequenceRecord, step: WaterfallStep, lane: LaneDraft, frame: Frame) -> Track:
-    """Return the row that shows a step, which is added if there is none."""
-    track = next(
-        (one for one in lane.tracks[1:] if any(name_step(sequence, name) == step["step"] for name in one.names)), None
-    )
-    if (own := sequence.find_step(step["step"])) is not None:
-        track = lane.find_track("pacemaker" if get_family(own.daemon) == "pacemaker" else "corosync")
-    if track is None:
-        track = lane.add_track(Track("unit", capitalize([step["step"]]), [], (step["step"],)))
-    at = parse_time(step["at"])
-    if not any(one.began - ROUNDING_S <= at <= one.ended + ROUNDING_S for one in track.periods) and (
-        line := step["evidence"]
-    ):
-        began, place = parse_time(step["since"] or step["at"]), {key: line[key] for key in ("node", "file", "line")}
-        period = Period("operation" if began < at else "event", began, at, [[step["step"]]], place, sequence.node)
-        track.periods = stack_periods(frame, track.periods, [period])
-    return track
+def _choose_step_track(sequence: SequenceRecord, name: str, lane: LaneDraft) -> Track:
+    """Return the row for a step, which is added if there is none.  A step that is not logged has only its name."""
+    step = sequence.find_step(name)
+    subject = step.daemon if step else name.partition(" ")[0].lower()
+    is_of_pacemaker = subject == "pacemaker" or get_family(subject) == "pacemaker"
+    if step or is_of_pacemaker or subject in ("corosync", "cman"):
+        children = (one for one in lane.tracks if one.kind == "daemon" and one.names != ("pacemakerd",))
+        child = next((one for one in children if one.names[0] in name.split()), None)
+        return child or lane.ensure_track("pacemaker" if is_of_pacemaker else "corosync")
+    own = (one for one in lane.tracks[1:] if any(name_step(sequence, subject) == name for subject in one.names))
+    return next(own, None) or lane.add_track(Track("unit", capitalize([name]), [], (name,)))
 
 
 def draw_comparison(
     case: IncidentContext, waterfall: Waterfall, failing: LaneDraft, frame: Frame
 ) -> tuple[LaneDraft, list[ArrowDraft]] | None:
     """Return the lane of a good startup, aligned with the failed one, and an arrow for its correct order."""
-    if (column := waterfall["good"]) is None:
+    column = waterfall["good"]
+    if column is None or column["faults"] or column["deviations"]:  # the table also accepts one that only got further
         return None
     bad, good = (_map_sequences(case.store)[one["id"]] for one in (waterfall["failing"], column))
-    shift = bad.began - _find_start(good, is_of_pacemaker=bad.layers == "pacemaker")
+    # A restart of Pacemaker alone is aligned with Pacemaker's part of the good sequence.
+    shift = bad.began - (find_pacemaker_start(case.store, good)[0] if bad.layers == "pacemaker" else good.began)
     span = find_span(case.store, good)
     own = Frame(max(frame.since - shift, span.since), min(frame.until - shift, span.until - ROUNDING_S))
     if own.since >= own.until or not frame.overlaps(bad.began, bad.began):
         return None
     lane = LaneDraft("comparison", good.node, [build_membership_track(case.store, good.node, own)])
     lane.tracks += _list_counterparts(case, good.node, failing, own, is_order=bool(waterfall["broken"]))
-    orders = (_locate_order(case.store, column, order, lane, own) for order in waterfall["broken"][:1])
-    arrows = [_draw_correct_order(good, *ends, shift) for ends in orders if ends and ends[0].at <= ends[1].at]
+    steps = _map_steps(column, good, own)
+    orders = (order for order in waterfall["broken"][:1] if order["first"] in steps and order["then"] in steps)
+    ends = (_locate_order(good, steps, order, lane, own) for order in orders)
+    arrows = [_draw_correct_order(good, first, then, shift) for first, then in ends if first.at <= then.at]
     if not lane.tracks[1:] or (good.kind == "shutdown" and not arrows):
         return None
     is_last = good.node == bad.node and good.began < bad.began
     lane.tracks[0].title = [f"{'Last good' if is_last else 'A good'} {good.kind}"]
     lane.note = compose("`<node>` at <time>, shifted to align", node=good.node, time=clock(good.began))
     for track in lane.tracks:
-        track.periods = [_shift(period, shift) for period in track.periods if period.kind != "planned"]
+        track.periods = [_shift(period, shift) for period in track.periods if _is_part_of(good, period, track)]
     return lane, arrows
 
 
-def _find_start(sequence: SequenceRecord, *, is_of_pacemaker: bool) -> float:
-    """Return when a sequence began, or its part of Pacemaker, for a comparison with a restart of only that."""
-    steps = (step for step in sequence.steps if is_of_pacemaker and get_family(step.daemon) == "pacemaker")
-    return next((step.ts for step in steps), sequence.began)
+def _is_part_of(good: SequenceRecord, period: Period, track: Track) -> bool:
+    """Return whether a bar belongs to a good sequence, and not to a fault before, after or next to it."""
+    if track.kind == "membership":  # the node may have lacked quorum only because of the faulty one
+        return period.kind == "state"
+    is_earlier_attempt = good.kind == "startup" and track.kind != "unit" and period.ended < good.began - ROUNDING_S
+    return not (period.shows_fault or is_earlier_attempt or period.kind == "planned")
 
 
 def _list_counterparts(
@@ -152,8 +183,7 @@ def _list_counterparts(
     kinds = {"pacemaker" if track.kind == "daemon" else track.kind for track in faulty}
     has_unit = failing.find_track("unit") is not None
     if not (is_order and has_unit and "resource" in kinds):
-        stack = (track for track in build_daemon_tracks(case.store, node, frame) if track.kind != "daemon")
-        yield from (replace(track, details=[], remark="") for track in stack)
+        yield from (drop_details(one) for one in build_daemon_tracks(case.store, node, frame) if one.kind != "daemon")
     units = (build_unit_track(case.store, node, names, frame, ()) for names in list_units(case, failing.node or ""))
     yield from (track for track in units if track.periods)
     names = (strip_instance(name) for track in faulty if track.kind == "resource" for name in track.names)
@@ -162,11 +192,9 @@ def _list_counterparts(
 
 def _draw_correct_order(good: SequenceRecord, first: Anchor, then: Anchor, shift: float) -> ArrowDraft:
     verb = "ready" if good.kind == "startup" else "stopped"
-    texts: Sequence[str] = f"Correct order: {verb} {abbreviate(then.at - first.at)} earlier", "Correct order"
-    return ArrowDraft(
-        first._replace(at=first.at + shift), then._replace(at=then.at + shift), label(*texts), is_fault=False
-    )
+    labels = label(f"Correct order: {verb} {abbreviate(then.at - first.at)} earlier", "Correct order")
+    return ArrowDraft(first._replace(at=first.at + shift), then._replace(at=then.at + shift), labels, is_fault=False)
 
 
 def _shift(period: Period, seconds: float) -> Period:
-    return period._replace(began=period.began + seconds, ended=period.ended + seconds, node=None, is_fault=False)
+    return period._replace(began=period.began + seconds, ended=period.ended + seconds, node=None)

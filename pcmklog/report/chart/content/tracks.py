@@ -94,6 +94,10 @@ class LaneDraft:
         """Return the first track of a kind, or the one that stands for a name."""
         return next((one for one in self.tracks if one.kind == kind and (not name or name in one.names)), None)
 
+    def ensure_track(self, kind: RowKind) -> Track:
+        """Return the first track of a kind, such as that of Corosync.  An empty one is added if there is none."""
+        return self.find_track(kind) or self.add_track(Track(kind, [kind.capitalize()], []))
+
 
 class Anchor(NamedTuple):
     """A moment in a track."""

@@ -60,6 +60,8 @@ def _choose_channel(lanes: Sequence[PlacedLane], route: Route) -> PlacedRow:
         return source.row
     left, right = sorted((source.x, target.x))
     candidates = [source.row] if target.row.marks else [source.row, target.row]  # a mark would cover the tip
+    if source.x == target.x and (source.row.bars or source.row.marks):  # they would cover the label
+        candidates = []
     channel = next((row for row in candidates if source.row is not target.row and _has_room(row, route)), None)
     if channel is None:
         channel = _insert_row(lanes, route)

@@ -22,7 +22,7 @@ from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale, Period
 from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, span
 from pcmklog.report.chart.marks import is_fault_event, number_events
-from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row, has_caption
+from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row, has_caption, list_rows
 from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.words import NOBODY
 
@@ -67,23 +67,18 @@ def flatten_pieces(text: Text) -> Text:
     return tuple(piece for piece in pieces if piece.text)
 
 
-def _read_time(iso: str) -> int:
+def read_time(iso: str) -> int:
+    """Return a time of the report in milliseconds since 1970."""
     return wording.parse_epoch_ms(iso) or 0
 
 
 def _read_period(part: Chart | Bar | Band) -> Period:
-    began = _read_time(part["began"])
-    return began, max(began, _read_time(part["ended"]))
+    began = read_time(part["began"])
+    return began, max(began, read_time(part["ended"]))
 
 
 def _format_place(line: Place | None) -> str:
     return wording.escape_controls(facts.format_location(line)) if line else ""
-
-
-def _list_bars(rows: Iterable[Row]) -> Iterator[Bar]:
-    for row in rows:
-        yield from row["bars"]
-        yield from _list_bars(row.get("details", ()))
 
 
 def _list_row_names(lanes: Iterable[PlacedLane]) -> Iterator[str]:
@@ -92,11 +87,11 @@ def _list_row_names(lanes: Iterable[PlacedLane]) -> Iterator[str]:
 
 
 def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
-    bars = [bar for lane in chart["lanes"] for bar in _list_bars(lane["rows"])]
+    bars = [bar for lane in chart["lanes"] for row in list_rows(lane["rows"]) for bar in row["bars"]]
     outages = [*map(_read_period, chart["bands"])]
     moments = [at for period in (*map(_read_period, bars), *outages) for at in period]
-    moments += [_read_time(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
-    moments += [_read_time(event["at"]) for event in events]
+    moments += [read_time(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
+    moments += [read_time(event["at"]) for event in events]
     active = [_read_period(bar) for bar in bars if bar["kind"] in ACTIVE_KINDS]
     return ChartScale(_read_period(chart), moments, active, outages)
 
@@ -164,7 +159,7 @@ class _Planner:
         return PlacedBand(self.scale.place(began), self.scale.place(ended), band["is_estimate"])
 
     def place_mark(self, number: int, event: EventLine) -> Mark:
-        at = _read_time(event["at"])
+        at = read_time(event["at"])
         return Mark(
             number=number,
             x=self.scale.place(at),
@@ -178,7 +173,7 @@ class _Planner:
 
     def place_arrow(self, arrow: Arrow, rows: Mapping[str, PlacedRow]) -> Route:
         points = (arrow["source"], arrow["target"])
-        source, target = (End(rows[point["row"]], self.scale.place(_read_time(point["at"]))) for point in points)
+        source, target = (End(rows[point["row"]], self.scale.place(read_time(point["at"]))) for point in points)
         return Route(source, target, self._resolve_labels(arrow["labels"]), arrow["is_fault"])
 
 

@@ -4,21 +4,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
-from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report import facts
-from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details
 from pcmklog.report.chart.content.faults import add_findings
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track, name_node
-from pcmklog.report.chart.content.orders import draw_broken_order
+from pcmklog.report.chart.content.orders import draw_broken_order, list_late_steps
 from pcmklog.report.chart.content.resources import build_resource_tracks
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.tracks import ArrowDraft, Frame, LaneDraft, Track
+from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.chart.sequences import steps
 from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
-from pcmklog.report.chart.types import Chart
+from pcmklog.report.chart.types import Chart, list_rows
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.keys.types import Waterfall, WaterfallSequence
@@ -47,39 +46,29 @@ def build_sequence_chart(
     """
     waterfall = failure.waterfall if failure else None
     marked = add_faults(add_host_steps(row, waterfall["failing"]["steps"] if waterfall else ()), row["faults"])
-    frame = choose_frame(store, sequence, _list_times(marked))
+    marked["steps"] = [{"since": None, "evidence": None, **step} for step in marked["steps"]]
+    broken = [*(waterfall["broken"] if waterfall else ()), *list_broken_orders(marked)]
+    late = (step.ts for step in list_late_steps(store, sequence, broken))
+    frame = choose_frame(store, sequence, [*(at for at in _list_times(marked) if at <= sequence.latest), *late])
     lane = LaneDraft("node", sequence.node, [*_list_tracks(store, sequence, row, units, frame)])
     steps.add_daemon_steps(lane.tracks, sequence, frame)
     if failure:
         add_findings(failure.case, {sequence.node: lane}, [sequence.node], frame)
     arrow = None
     if failure or facts.is_faulty_sequence(row):
-        arrow = _add_faults(store, lane, _describe_orders(marked, waterfall), frame)
+        arrow = draw_broken_order(store, cast("WaterfallSequence", marked), broken, lane, frame)
+        in_order = {step for order in broken for step in (order["first"], order["then"])}
+        steps.add_faulty_steps(lane, marked, in_order, frame)
     else:
         clear_quorum_faults(store, lane.tracks[0], frame)
     if not any(track.periods for track in list_tracks(lane.tracks)):
         return None
     _sort_tree(lane, sequence)
     title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
-    return allow_side_labels(serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else []))
-
-
-def allow_side_labels(chart: Chart) -> Chart:
-    """Return a chart in which even the shortest start or stop has a label."""
-    for row in (row for lane in chart["lanes"] for row in lane["rows"][1:]):
-        for own in (row, *row.get("details", ())):
-            own["has_side_labels"] = True
+    chart = serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else [])
+    for own in list_rows(chart["lanes"][0]["rows"][1:]):
+        own["has_side_labels"] = True  # so that even the shortest start or stop has a label
     return chart
-
-
-def _add_faults(store: Store, lane: LaneDraft, orders: Waterfall, frame: Frame) -> ArrowDraft | None:
-    """Add the steps that went wrong to a lane, and return the arrow of a broken order."""
-    arrow = draw_broken_order(store, orders, lane, frame)
-    in_order = {step for order in orders["broken"] for step in (order["first"], order["then"])}
-    if arrow is None:
-        steps.add_broken_order(lane, orders, frame)
-    steps.add_faulty_steps(lane, orders["failing"], in_order, frame)
-    return arrow
 
 
 def clear_quorum_faults(store: Store, membership: Track, frame: Frame) -> None:
@@ -94,17 +83,6 @@ def _list_times(row: Row) -> Iterator[float]:
         yield from (parse_time(step[key]) for key in ("since", "at") if step.get(key))
 
 
-def _describe_orders(row: Row, waterfall: Waterfall | None) -> Waterfall:
-    """Return the steps of a sequence with the orders that it broke."""
-    known = waterfall["broken"] if waterfall else []
-    failing = {**row, "steps": [{"since": None, "evidence": None, **step} for step in row["steps"]]}
-    return {
-        "failing": cast("WaterfallSequence", failing),
-        "good": None,
-        "broken": [*known, *(order for order in list_broken_orders(row) if order not in known)],
-    }
-
-
 def _list_tracks(
     store: Store, sequence: SequenceRecord, row: Row, units: Sequence[UnitNames], frame: Frame
 ) -> Iterator[Track]:
@@ -113,8 +91,6 @@ def _list_tracks(
     host = build_host_track(store, node, frame, [])
     steps.add_host_steps(host, row)
     off = [period for period in host.periods if period.kind == "silent"]
-    if is_excerpt(store):  # somebody chose its lines, so their absence means nothing
-        host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
     if host.details or any(period.kind not in ("running", "silent") for period in host.periods):
         yield host
     yield from _expand_tree(build_daemon_tracks(store, node, frame))
@@ -126,7 +102,7 @@ def _list_tracks(
 def _expand_tree(tracks: Sequence[Track]) -> Iterator[Track]:
     """Yield the rows of Corosync and Pacemaker, each followed by its daemons in the order of who forked whom."""
     for track in (track for track in tracks if track.kind != "daemon"):
-        yield replace(track, details=[], remark="")
+        yield drop_details(track)
         parent_first = sorted(track.details, key=lambda daemon: daemon.names != ("pacemakerd",))
         yield from (replace(daemon, depth=daemon.depth + 1) for daemon in parent_first)
 

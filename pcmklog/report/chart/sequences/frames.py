@@ -28,7 +28,7 @@ def _index_operations(store: Store) -> SpanIndex[OperationSpan]:
 
 def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]) -> Frame:
     """Return a range with a sequence, the `times` of its steps, and the resource operations that follow a startup."""
-    known = [sequence.began, sequence.ended, *(at for at in times if at <= sequence.latest)]
+    known = [sequence.began, sequence.ended, *times]
     since, until = min(known), max(known)
     if sequence.kind == "startup":
         for span in _index_operations(store).select(sequence.node, Frame(since, find_span(store, sequence).until)):

@@ -10,8 +10,7 @@ from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
 from pcmklog.report.chart.content.tracks import SAME_MOMENT_S, Frame, LaneDraft, Period, Track, label, stack_periods
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.keys.types import Waterfall
-from pcmklog.report.narrative.types import Place, Prose
+from pcmklog.report.narrative.types import Place
 from pcmklog.report.sequences.comparison import StepCell, compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence
 from pcmklog.state.sequences.model import ENDED, STOPPING
@@ -76,18 +75,6 @@ def _draw_phase(first: Step, last: Step, sequence: SequenceRecord, *texts: str) 
     seconds = max(last.ts - first.ts, 0.0)
     timed = [f"{texts[0]}, {abbreviate(seconds)}"] if seconds >= 1 else []
     return Period("operation", first.ts, first.ts + seconds, label(*timed, *texts), first.event, sequence.node)
-
-
-def add_broken_order(lane: LaneDraft, orders: Waterfall, frame: Frame) -> None:
-    """Mark the step that came too early, if the logs lack the time of the other step for an arrow."""
-    steps = {step["step"]: step for step in orders["failing"]["steps"]}
-    for order in orders["broken"][:1]:
-        if step := steps.get(order["then"]):
-            at, name = parse_time(step["at"]), _name_step(order["then"])
-            labels: list[Prose] = [[f'Broken order: "{order["then"]}" before "{order["first"]}"'], ["Broken order"]]
-            period = Period("event", at, at, labels, _locate(step["evidence"]), lane.node, is_fault=True)
-            if not _is_shown(lane, period):
-                _add_row(lane, name, period, frame)
 
 
 def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame: Frame) -> None:
