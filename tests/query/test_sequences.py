@@ -50,8 +50,9 @@ def test_the_list_is_selected_by_node_and_time(done, name, wanted, ids):
 def test_one_sequence_has_its_steps_its_longest_wait_and_its_forks(done):
     shown = render_sequences(ask(done, "s3"))
     assert 'at least 86 s for "joined", after "controller waits for a DC"' in shown
-    assert re.search(r"forked cib +07:41:25 +\+2 s +\+0 s +\[1\]:99 ", shown)
-    assert re.findall(r"(?m)^✗ +(\w+)", shown) == ["joined"]
+    assert re.search(r"forked cib +07:41:25 +\+2 s +\[1\]:99 ", shown)
+    assert re.search(r"Joined the cluster +\+22 s +✗ not by \+89 s", shown)
+    assert shown.count("corosync.conf:39") == 2
     assert re.search(r"\n  pacemakerd\[51\].*\n    cib\[55\]", shown)
 
 
@@ -127,7 +128,7 @@ def test_all_views_agree(done):
     words, tools = "not within 89 s", Tools(done, {})
     assert words in build_sequence_profile(done, sample_report(MIXED), "s3").facts["Outcome"]
     assert words in compare.render(compare.sequences(sample_report(MIXED), "s3", "s1"), "text")
-    assert words in "".join(tools.sequences(name="s3"))
+    assert "✗ not by +89 s" in "".join(tools.sequences(name="s3"))
     first = json.loads(next(iter(tools.sequences("node2"))))
     assert words in first["problem"]
     assert first["steps"]
@@ -173,7 +174,7 @@ def test_a_restart_loop_is_one_row_with_the_reason_of_each_turn(tmp_path):
     (problem,) = {entry["problem"] for entry in answer["sequences"]}
     assert "too early" in problem
     for view in ("text", "md"):
-        (row,) = (line for line in render_sequences(answer, view).splitlines() if "refused" in line)
+        (row,) = (line for line in render_sequences(answer, view).splitlines() if "s1-s30" in line)
         assert re.search("s1-s30 .* 30 times", row)
     assert len(render_sequences(answer, "csv").splitlines()) == 31
     assert "s1-s30" in "".join(Tools(done, {}).sequences(brief=True))
@@ -190,6 +191,12 @@ def test_a_startup_that_the_summary_marks_has_its_finding_and_its_line():
     assert "api" in profile.facts["Diverged at"]
     assert "RSC802" in profile.chapters["Findings"][0].text
     assert any(step.text.startswith("✗ start of api") for step in profile.chapters["Steps"])
+
+
+def test_two_chosen_sequences_get_their_table(done):
+    report = sample_report(MIXED)
+    compared = compare.sequences(report, "s4", "s2") | compare.tabulate_sequences(done, report, "s4", "s2")
+    assert re.search(r"Corosync asked to stop +✗ \+60 s, refused", compare.render(compared, "text", 120))
 
 
 def test_the_page_does_not_call_a_sequence_with_a_fault_complete():

@@ -10,7 +10,7 @@ from pcmklog.incidents.sequences.faults import map_faults
 from pcmklog.model import Finding
 from pcmklog.report.data.sequences import build_fault_row
 from pcmklog.report.sequences.comparison import compare_with_good
-from pcmklog.report.text import full_text
+from pcmklog.report.text import summary
 from pcmklog.state.sequences.record import SequenceRecord, Step
 from tests.support.reports import sample_report
 
@@ -20,8 +20,8 @@ BEGAN = datetime.fromisoformat(AT.format(0)).timestamp()
 
 
 def read_table(name, width=80):
-    screen = full_text.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
-    found = re.search(r"(?m)^ *(Startup|Shutdown) of \S+(\n  +\S.*)+", screen)
+    screen = summary.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
+    found = re.search(r"(?m)^The (startup|shutdown), step by\s+step(\n  +\S.*)+", screen)
     return [re.split(r"  +", line.strip()) for line in found[0].splitlines()] if found else []
 
 
@@ -40,19 +40,18 @@ def mark_steps(steps, *findings, missing=()):
 
 
 def test_a_plugin_mismatch_shows_the_startup_and_not_the_shutdown_that_hung_later():
-    assert read_table("plugin-v0-with-v1") == [
-        ["Startup of `node2`"],
-        ["Step", "node2 (s3)", "node1 (s1)"],
-        ["Corosync started", "07:41:23", "07:40:46"],
-        ["daemons forked", "6 by pacemakerd", "6 by the plugin"],
-        ["✗ joined", "not within 89 s", "+22 s"],
+    assert read_table("plugin-v0-with-v1")[:4] == [
+        ["The startup, step by step"],
+        ["Step", "node1 (s1)", "node2 (s3)"],
+        ["Corosync started", "07:40:46", "07:41:23"],
+        [">", "Plugin loaded", "+0 s, ver: 0", "✗ +0 s, ver: 1"],
     ]
 
 
 @pytest.mark.parametrize("width", [30, 50])
 def test_a_narrow_screen_keeps_the_step_that_failed(width):
     words = " ".join(cell for row in read_table("plugin-v0-with-v1", width) for cell in row)
-    assert re.search("✗ joined.* not within.* 89 s", words)
+    assert re.search("Joined the.*✗ not by.* \\+89 s", words)
 
 
 @pytest.mark.parametrize("name", ["corosync3-killed-and-fenced", "plugin-v0-child-killed", "corosync3-healthy"])

@@ -6,7 +6,6 @@ import pytest
 
 from pcmklog.report import render
 from pcmklog.report.html.settings import SettingsTable, list_settings_tables, summarize_differences
-from pcmklog.report.sequences.comparison import OTHER_STACK, build_waterfall_table
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import analyze_briefly, sample_report
 
@@ -19,11 +18,6 @@ def mixed():
 def test_a_node_that_could_not_join_is_not_drawn_as_well():
     picture = sample_report(SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2")["postmortem"]["incidents"][0]["picture"]
     assert [lane["bars"][-1]["state"] for lane in picture["lanes"] if lane["kind"] == "node"] == ["well", "degraded"]
-
-
-def test_the_steps_that_only_one_of_two_stacks_has_are_marked(mixed):
-    table = build_waterfall_table(mixed["postmortem"]["incidents"][0]["waterfall"], mixed)
-    assert [step for step, cells in table.rows if OTHER_STACK in cells] == ["plugin in MCP mode", "pacemakerd started"]
 
 
 def test_a_file_with_one_copy_is_not_said_to_be_equal_on_all_nodes():

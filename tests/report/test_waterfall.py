@@ -1,11 +1,13 @@
 """The waterfall of an incident: which incidents have one, its steps, the broken order, and its table."""
 
+import json
+
 import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.sequences.comparison import build_waterfall_table
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, bundle, corosync, pacemaker_start, pacemaker_stop, text
+from tests.support.step_tables import read_rows
 
 CONTROLLER = "pacemaker-controld[65]: notice: "
 REFUSED = "cannot reach the broker: connect to 127.0.0.1 port 5672 failed: Connection refused"
@@ -62,19 +64,14 @@ def test_a_needed_unit_and_its_resource_are_steps_of_the_failing_and_of_the_last
 
 
 def test_the_table_marks_the_broken_order(report):
-    table = build_waterfall_table(get_waterfall(report), report)
-    rows = dict(table.rows)
-    assert table.title == "The shutdown of node1, beside an earlier good one"
-    assert [cell.words for cell in rows["stop of broker.service"]] == ["too early", "done"]
-    assert [cell.words for cell in rows["stop of app"]] == ["failed", "done"]
+    rows = read_rows(report["postmortem"]["incidents"][0]["step_table"])
+    assert rows["> Stop of broker.service"] == ["+5 s", "✗ +0 s, too early"]
+    assert rows["Stop of app ended"] == ["+2 s", "✗ +2 s, failed"]
 
 
-def test_the_page_has_its_exact_times_and_shows_names_as_text(report):
-    assert render(report, "html").count('<figure class="exact-times">') == 1
-    waterfall = get_waterfall(report) | {"broken": [{"first": "<i>a", "then": "<i>b"}]}
-    incident = report["postmortem"]["incidents"][0] | {"waterfall": waterfall}
-    page = render(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, "html")
-    assert "&lt;i&gt;a" in page
+def test_the_page_shows_the_names_in_the_table_as_text(report):
+    page = render(json.loads(json.dumps(report).replace("broker.service", "<i>a")), "html")
+    assert "Stop of <code>&lt;i&gt;a</code>" in page
     assert "<i>a" not in page
 
 

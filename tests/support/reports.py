@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import zlib
+from contextlib import closing
 from html import unescape
 from itertools import accumulate
 from unittest.mock import patch
@@ -22,6 +23,7 @@ from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import get_shared_folder, shared
+from tests.support.step_tables import require_marked_tables
 
 BUNDLES = SAMPLES / "bundles"
 WITHOUT_PAGE = (*(SAMPLES / name for name in ("lab", "ordering", "old_stacks", "daemons", "healthy")), RULE_SAMPLES)
@@ -40,8 +42,10 @@ def sample_report(*paths):
 @shared
 def _analyze_once(*paths):
     if len(paths) == 1 and paths[0].parent == BUNDLES:
-        return require_consistent(build_report(_examine_with_cache(*paths)))
-    return require_consistent(analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE))))
+        return require_consistent(build_report(require_marked_tables(_examine_with_cache(*paths))))
+    done = require_marked_tables(examine([*paths], jobs=1, with_tables=False))
+    with closing(done.store):
+        return require_consistent(build_report(done, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE))))
 
 
 def examine_once(path):

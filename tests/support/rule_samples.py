@@ -10,6 +10,7 @@ from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
+from tests.support.step_tables import require_marked_tables
 
 RULES = {rule.code: rule for rule in rules()}
 
@@ -47,7 +48,7 @@ def examine_sample(code, sample):
     """Apply all rules to a sample of one of them."""
     report = None
     if sample.startswith("bad"):
-        done = pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL)
+        done = require_marked_tables(pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL))
         store, findings, report = done.store, done.findings, require_consistent(analyze.build_report(done, page=False))
     else:
         store = load_sample(code, sample)

@@ -19,7 +19,6 @@ NOT_ABOUT_A_STEP = {
     "FRK207": "daemons outlived their parent, whose end is the fault",
     "FRK211": "an alert agent is no part of a startup",
     "VER301": "the stack is outdated, but it works",
-    "VER302": "the nodes differ from each other",
     "VER304": "the versions of the nodes differ",
     "VER305": "the version has known bugs",
     "VER307": "the version is outdated",
@@ -30,7 +29,7 @@ NOT_ABOUT_A_STEP = {
 AFTERMATH = {("FRK204", "without-parent")}
 """A variant that follows from the end of pacemakerd, and has only the latest possible time."""
 ABOUT_ONE_KIND = {
-    "startup": ("ORD103", "ORD104", "ORD105", "ORD107", "ORD113"),
+    "startup": ("ORD103", "ORD104", "ORD105", "ORD107", "ORD113", "VER302"),
     "shutdown": ("FRK208", "ORD102", "ORD106", "ORD108", "ORD115"),
 }
 """These may lie within a sequence of the other kind, such as a startup whose last step was not logged."""
@@ -132,7 +131,8 @@ def _list_unmarked_findings(report, entries):
             continue
         kinds = [kind for kind, codes in ABOUT_ONE_KIND.items() if finding["code"] in codes] or [*ABOUT_ONE_KIND]
         for sequence in (row for row in report["sequences"] if row["kind"] in kinds):
-            if sequence["node"] == finding["node"] and _is_inside(finding["at"], sequence):
+            is_of_node = sequence["node"] in ([finding["node"]] if finding["node"] else finding["nodes"])
+            if is_of_node and _is_inside(finding["at"], sequence):
                 yield f"{finding['code']} ({finding['variant']}) does not mark {sequence['id']}: {finding['title']}"
 
 

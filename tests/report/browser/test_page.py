@@ -14,8 +14,7 @@ from pcmklog.report.html import page as html
 from pcmklog.report.html import repeats, settings
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.narrative.keys.build import suggest_reading
-from pcmklog.report.sequences import comparison, process_tree
-from pcmklog.report.sequences.timing import list_timed_sequences
+from pcmklog.report.sequences import process_tree
 from tests.support.page import driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
@@ -202,24 +201,6 @@ def start(node, *steps):
         "outcome": "unknown",
         "steps": told,
     }
-
-
-def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is_not_seen():
-    log = {"began": "2026-11-22T06:00:00.000Z", "ended": "2026-11-22T08:00:00.000Z", "holes": []}
-    hole = {"began": "2026-11-22T07:00:02.000Z", "until": "2026-11-22T07:00:08.000Z", "files": 1}
-    report = {
-        "sequences": [
-            start("node1", ("one", 0), ("two", 5), ("three", 10)),
-            start("node2", ("one", 0), ("three", 10)),
-            start("node3", ("one", 0), ("three", 10)),
-            start("node4", ("one", 0), ("two", 5)),
-        ],
-        "logs": [log | {"node": f"node{n}", "holes": [hole] if n == 3 else []} for n in (1, 2, 3)]
-        + [log | {"node": "node4", "ended": "2026-11-22T07:00:06.000Z"}],
-    }
-    (table,) = comparison.list_comparison_tables(list_timed_sequences(report), report)
-    marks = {step: [cell.mark for cell in cells] for step, cells in table.rows}
-    assert marks == {"one": ["✓"] * 4, "two": ["✓", "?", "▨", "✓"], "three": ["✓", "✓", "✓", "▨"]}
 
 
 NARROW = """

@@ -65,8 +65,7 @@ def test_ticked_sequences_share_one_scale_and_are_aligned_at_their_start(reader,
     assert (left, speed) == pytest.approx((other_left, other_speed), rel=0.01)
     assert reader.evaluate(OVERLAPS) == 0
     assert all("mariadb.service" in lane and "api" in lane for lane in reader.read(LANES))
-    reader.evaluate("document.querySelector('#sequences > details:not([hidden])').open = true")
-    assert [head.split()[1] for head in reader.read("#sequences .beside [data-sequence]")] == ["s4", "s6"]
+    assert reader.read("#sequences [data-columns]:not([hidden]) th:not([hidden])")[-2:] == ["app2 (s4)", "app2 (s6)"]
     reader.click(".sequence-list input[value=s6]")
     assert list_shown(reader) == ["s4"]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.state.host.boots.sequence_steps import find_sequence, list_host_steps, list_unit_steps
-from pcmklog.state.sequences.good_runs import find_last_good, has_faults
+from pcmklog.state.sequences.good_runs import choose_comparisons, has_faults
 from pcmklog.state.sequences.record import list_sequences
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop, text
 
@@ -112,9 +112,9 @@ def test_a_startup_without_pacemaker_is_incomplete_and_compared_with_the_last_go
     store = load_restart(tmp_path, until=500)
     assert describe(store) == [("complete", None), ("complete", None), ("incomplete", "pacemakerd started")]
     first, _, of_peer, last = list_sequences(store)
-    assert find_last_good(store, last) == first
-    assert find_last_good(store, first) == of_peer
-    assert find_last_good(store, first, peers=()) is None
+    assert choose_comparisons(store, last).best == first
+    assert choose_comparisons(store, first).best == of_peer
+    assert choose_comparisons(store, first, peers=()).best is None
 
 
 @pytest.mark.slow
