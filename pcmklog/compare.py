@@ -120,8 +120,7 @@ def render(compared: Row, fmt: str, width: int = 80) -> str:
     """Format a comparison as `text`, `md` (Markdown) or `json`."""
     if fmt == "json":
         return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
-    with use_report_zone(compared["a"]):
-        return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
+    return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
 
 
 # ---------------------------------------------------------------------- what is compared

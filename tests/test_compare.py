@@ -1,6 +1,7 @@
 """What differs between two bundles, or between two starts of one."""
 
 import json
+import shutil
 
 import pytest
 
@@ -100,6 +101,18 @@ def test_the_command_writes_it_and_says_by_its_status_whether_there_are_faults(r
 @pytest.mark.usefixtures("read_once")
 def test_bundles_without_faults_have_the_status_0(run):
     assert run("compare", HEALTHY, HEALTHY).returncode == 0
+
+
+@pytest.mark.slow
+def test_sequences_are_compared_across_the_archives_of_one_cluster(run, tmp_path):
+    archives = []
+    for node in ("node1", "node2"):
+        files = {f"{node}/corosync.log": text(corosync(0, COROSYNC_START, node))}
+        files[f"{node}/pacemaker.log"] = text(pacemaker_start(2, node=node))
+        archives.append(shutil.make_archive(str(tmp_path / node), "gztar", bundle(tmp_path / f"of-{node}", files)))
+    done = run("compare", *archives, "--sequence", "s1", "--with", "s2")
+    assert done.returncode == 0
+    assert "Step node1 (s1) node2 (s2)" in " ".join(done.stdout.split())
 
 
 @pytest.mark.slow

@@ -23,6 +23,13 @@ def test_findings_are_those_of_the_report(case):
     assert fenced["at"].floor("s") == pd.Timestamp("2026-11-22 07:00:08", tz="UTC")
 
 
+def test_the_step_table_is_a_data_frame_of_texts_or_of_seconds(case):
+    texts, seconds = case.step_table(), case.step_table("s1", in_seconds=True)
+    assert [*texts.loc["Daemons forked"]] == ["6 by pacemakerd"] * 3
+    assert (seconds.loc["Corosync started"] == 0).all()
+    assert (seconds.loc["Joined the cluster"] > 0).all()
+
+
 def test_tables_have_moments_in_utc(case):
     started = case.events.query("kind == 'corosync.started'")
     assert sorted(started.node) == ["pcmk-1", "pcmk-2", "pcmk-3"]

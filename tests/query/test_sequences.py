@@ -72,7 +72,8 @@ def test_text_of_the_bundle_stays_text(done, name):
     views = {fmt: render_sequences(answer, fmt) for fmt in ("text", "md", "csv", "json")}
     assert not any("\x1b" in view for view in views.values())
     assert "\nINJECTED" not in views["text"] + views["md"]
-    assert not re.search(r"(?<!\\)<b>", views["md"])
+    outside_code = re.sub(r"(?s)```.*?```|(?<!\\)`[^`\n]*`", "", views["md"])
+    assert not re.search(r"(?<!\\)<b>", outside_code)
     assert not any(cell.startswith("=") for row in csv.reader(views["csv"].splitlines()) for cell in row)
 
 

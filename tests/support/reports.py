@@ -43,7 +43,7 @@ def sample_report(*paths):
 def _analyze_once(*paths):
     if len(paths) == 1 and paths[0].parent == BUNDLES:
         return require_consistent(build_report(require_marked_tables(_examine_with_cache(*paths))))
-    done = require_marked_tables(examine([*paths], jobs=1, with_tables=False))
+    done = require_marked_tables(examine([*paths], jobs=1))
     with closing(done.store):
         return require_consistent(build_report(done, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE))))
 
