@@ -20,7 +20,7 @@ BEGAN = datetime.fromisoformat(AT.format(0)).timestamp()
 
 
 def read_table(name, width=80):
-    screen = summary.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
+    screen = full_text.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
     found = re.search(r"(?m)^The (startup|shutdown), step by\s+step(\n  +\S.*)+", screen)
     return [re.split(r"  +", line.strip()) for line in found[0].splitlines()] if found else []
 

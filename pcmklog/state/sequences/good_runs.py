@@ -1,12 +1,11 @@
 """Decide which startups and shutdowns went well, and choose those to compare a failed one with."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from itertools import islice, pairwise
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
-from pcmklog.state.host.boots.sequence_steps import involves_host
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.daemon_run import OF_CHILDREN, DaemonRunRow, read_runs
 from pcmklog.state.sequences.record import BAD_OUTCOMES, FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
@@ -58,11 +57,16 @@ class Comparisons(NamedTuple):
 
 
 def choose_comparisons(
-    store: Store, sequence: SequenceRecord, marked: Collection[int] = (), peers: Collection[str] | None = None
+    store: Store,
+    sequence: SequenceRecord,
+    marked: Collection[int] = (),
+    peers: Collection[str] | None = None,
+    is_preferred: Callable[[SequenceRecord], bool] = bool,
 ) -> Comparisons:
     """Return the sequences to compare one with, of its own node or of one of `peers` (default: any).
 
-    `marked` are the ids of the sequences that findings show to be faulty.
+    `marked` are the ids of the sequences that findings show to be faulty.  Among the first few good sequences, one
+    that `is_preferred` is the best.
     """
     others = [
         other
@@ -84,9 +88,7 @@ def choose_comparisons(
     if not candidates:
         further = (other for other in ranked if other not in attempts and _got_further(other, sequence, marked))
         return Comparisons((), next(further, None), attempts)
-    best = candidates[0]
-    if involves_host(store, sequence):  # only another boot or host shutdown shows the units of the host
-        best = next((other for other in candidates if involves_host(store, other)), best)
+    best = next(filter(is_preferred, candidates), candidates[0])
     later = (other for other in own if other.began > sequence.began and sequence.layers in other.layers)
     following = next(filter(has_gone_well, later), best)
     return Comparisons([best] if following == best else [best, following], None, attempts)

@@ -132,7 +132,7 @@ def split_units(units: Sequence[ShownUnit]) -> tuple[Sequence[ShownUnit], Sequen
 def fill_units(columns: Sequence[Column], failing: Column, units: Sequence[ShownUnit], resource: str) -> list[Title]:
     """Give the columns a cell for each of the first units and one for all others, and return the titles."""
     kind, titles = failing.sequence.kind, []
-    failed = compose("`<resource>`", resource=resource) if resource else [f"the {kind}"]
+    failed: Prose = compose("`<resource>`", resource=resource) if resource else [f"the {kind}"]
     shown, others = split_units(units)
     for unit in shown:
         titles.append(title := Title(UNIT_TITLES[kind], unit.name))

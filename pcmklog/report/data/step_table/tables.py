@@ -1,6 +1,7 @@
 """Build the step tables of a bundle.  Every view gets its table from `StepTables`."""
 
 from collections.abc import Collection, Mapping, Sequence
+from functools import partial
 
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
@@ -13,6 +14,7 @@ from pcmklog.report.data.step_table import layout, marks, remarks, subjects
 from pcmklog.report.data.step_table.column import Cell, Column, Title
 from pcmklog.report.data.step_table.milestones import fill_milestones
 from pcmklog.report.narrative.keys.types import StepTable
+from pcmklog.state.host.boots.sequence_steps import involves_host
 from pcmklog.state.sequences.good_runs import Comparisons, choose_comparisons
 from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_sequences
 from pcmklog.store import Store
@@ -31,6 +33,8 @@ class StepTables:
     def choose_comparisons(self, sequence: SequenceRecord) -> Comparisons:
         """Return the sequences of the same cluster with which one is compared."""
         peers: Collection[str] | None = next((part.nodes for part in self._parts if sequence.node in part.nodes), None)
+        if involves_host(self.store, sequence):  # only another boot or host shutdown shows the units of the host
+            return choose_comparisons(self.store, sequence, self.faults, peers, partial(involves_host, self.store))
         return choose_comparisons(self.store, sequence, self.faults, peers)
 
     def is_faulty(self, sequence: SequenceRecord) -> bool:
