@@ -23,7 +23,7 @@ from pcmklog.words import format_node
 FIRST_DIFFERENCE = ">"
 LEGEND = "Each time counts from the clock time in its column. ✗ marks a fault, and > marks the first difference."
 LEADING_COLUMNS = 2  # the mark and the title
-MAX_QUOTED_CHARACTERS = 240
+MAX_QUOTED = 240  # characters
 
 
 def write_step_table(account: Account, evidence: Sequence[ListedLine]) -> list[Block]:
@@ -42,15 +42,15 @@ def write_step_table(account: Account, evidence: Sequence[ListedLine]) -> list[B
 
 
 def write_table(writer: Writer, table: StepTable, quoted: Sequence[ListedLine] = ()) -> list[Block]:
-    """Return a table with its remarks, and with those of its lines that are not `quoted` elsewhere."""
-    known = {line.text for line in quoted}
-    texts = ((line, shorten_header(line["text"])) for line in table["lines"])
-    lines = [
-        ListedLine(writer.locate(line), "", wording.shorten(text, MAX_QUOTED_CHARACTERS), FIRST_DIFFERENCE)
-        for line, text in texts
-        if text not in known
-    ]
-    listing = [Listing(lines)] if lines else []
+    """Return a table with its remarks, and with its lines unless they are all `quoted` elsewhere."""
+    lines = []
+    for line in table["lines"]:
+        text = shorten_header(line["text"])
+        lines.append(ListedLine(writer.locate(line), "", wording.shorten(text, MAX_QUOTED), FIRST_DIFFERENCE))
+    places = {line.citation.text for line in quoted}
+    texts = {line.text for line in quoted}  # another copy of the log may be quoted
+    is_repeated = all(line.citation.text in places or line.text in texts for line in lines)
+    listing = [] if is_repeated else [Listing(lines)]
     return [make_table(writer, table), *listing, *make_paragraphs(*map(writer.resolve, table["remarks"]))]
 
 
