@@ -68,7 +68,9 @@ def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
 
 
 def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
-    assert "stopped directly on lima instead" in read("trio9102", 10)
+    text = read("trio9102", 10)
+    assert re.findall(r"books-db was stopped outside the cluster's control on (\w+)", text) == ["lima"]
+    assert "Ask your administrators" not in text
 
 
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
@@ -221,7 +223,7 @@ def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     assert "books and shop were down for 3 seconds" in cut_answer(text, "Impact")
     assert "was not found: books-db failed a health check on prd7b" in cut(text, "Not established")
     assert "Its last clean stop" not in text  # that stop took as long as the one that was cut short
-    assert "books-db ended there, and the cause was not found" in text.partition(ACTIONS)[2]
+    assert "Ask your administrators" not in text
 
 
 def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpose(read):

@@ -29,7 +29,7 @@ def test_a_removed_source_shows_in_its_case_and_in_no_other(tmp_path):
     assert any(SOURCE in line for line in groups[0].example.removed)
     assert {view for key in inputs for view in load_record(before / key).views} == set(VIEWS)
     unreached = next(write_unreached(inputs, before))
-    assert ("jobs.list_jobs" in unreached, SOURCE in unreached) == (True, False)
+    assert ("killers.list_killers" in unreached, SOURCE in unreached) == (True, False)
     written = {file: file.stat().st_mtime_ns for file in after.iterdir()}
     assert {file: file.stat().st_mtime_ns for file in record_tree(tree, inputs, tmp_path).iterdir()} == written
 
