@@ -160,7 +160,9 @@ FORMS: dict[str, Form] = {
         topics=Names(Keys("signs words")),
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
-    "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
+    "incidents/sequences/faults.toml": Keys(
+        fault=RECORD, missing=Keys("unlogged_starts refused_stop unclean_stop daemon_killed")
+    ),
     "incidents/comparisons/changes/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "

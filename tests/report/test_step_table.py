@@ -2,11 +2,13 @@
 
 import pytest
 
+from pcmklog.incidents.sequences.faults import map_faults
+from pcmklog.model import Finding
 from pcmklog.report import render
 from pcmklog.report.data.step_table.selection import list_overview
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.narrative.prose import spell
-from pcmklog.state.sequences.record import list_sequences
+from pcmklog.state.sequences.record import SequenceRecord, Step, list_sequences
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop, text
 from tests.support.reports import SAMPLES, list_missing_citations, sample_report
 from tests.support.step_tables import read_heads, read_rows
@@ -76,6 +78,34 @@ def test_a_late_unit_is_shown_in_the_boots_before_and_after_the_race():
 def test_a_refused_second_start_marks_a_startup_that_was_complete():
     rows = read_rows(get_table("old_stacks/pacemakerd-beside-v0.tar.gz"))
     assert any("refused because the plugin runs Pacemaker" in cell for cell in rows["> pacemakerd started"])
+
+
+def test_a_stop_that_cman_refused_has_a_table_although_no_shutdown_began():
+    table = get_table("rules/ORD102/bad-cman")
+    assert read_heads(table) == ["node1"]
+    assert read_rows(table)["> Corosync asked to stop"] == ["✗ +0 s, refused while Pacemaker ran"]
+
+
+def test_a_start_that_no_daemon_logged_is_a_column_of_its_own():
+    rows = read_rows(get_table("daemons/corosync-emptied.tar.xz"))
+    assert rows["> Corosync started"] == ["+0 s", "✗ did not start"]
+    assert rows["Joined the cluster"] == ["+21 s", "not reached"]
+
+
+def test_a_stop_that_timed_out_is_the_first_difference_and_its_resource_does_not_count_as_stopped():
+    rows = read_rows(get_table("ordering/stop-hangs.tar.xz"))
+    assert rows["> Stop of ingest ended"] == ["+2 s", "✗ +31 s, timed out", "+2 s"]
+    assert rows["Resources stopped"] == ["+3 s", "0 of 2", "+3 s"]
+    assert rows["Stop of haproxy.service"] == ["+0 s", "+0 s, while ingest was running", "+3 s"]
+
+
+@pytest.mark.parametrize(("began", "step"), [(0, "crmd ended"), (4, "Corosync ended")])
+def test_a_stalled_shutdown_is_blamed_on_corosync_only_if_pacemaker_had_stopped(began, step):
+    times = {"stopping crmd": 0, "crmd ended": 3, "Pacemaker stopped": 4, "Corosync ended": 20}
+    steps = tuple(Step(name, "", None, at, 3, at, 0, "") for name, at in times.items())
+    shutdown = SequenceRecord(1, "a", "shutdown", "corosync", 0, 20, "complete", "", None, None, None, steps=steps)
+    (fault,) = map_faults([shutdown], [Finding("a", "", at=began, code="ORD108", severity="error")])[1]
+    assert fault.step == step
 
 
 def test_the_page_links_each_cell_to_a_line_that_it_has_and_the_customer_gets_no_ids():

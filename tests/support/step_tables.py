@@ -24,7 +24,7 @@ def read_rows(table):
 def list_table_faults(done):
     """Yield a sentence for each faulty sequence whose table lacks the mark of a finding, or a first difference."""
     tables = StepTables(done.store, done.findings, done.parts)
-    faulty = [*filter(tables.is_faulty, list_sequences(done.store)), *tables.map_unlogged_starts()]
+    faulty = [*filter(tables.is_faulty, list_sequences(done.store)), *tables.attempts]
     for sequence in faulty[:MAX_CHECKED]:
         table = tables.explain(sequence)
         cells = [(row, row["cells"][table["main_column"]]) for row in table["rows"]]

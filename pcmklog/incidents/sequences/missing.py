@@ -53,6 +53,14 @@ def list_missing_sequences(
     return [*found.values()]
 
 
+def list_refused_stops(findings: Iterable[Finding]) -> Iterator[MissingSequence]:
+    """Yield the requests to stop that were refused, among findings that belong to no logged shutdown."""
+    for finding in findings:
+        if finding.at is not None and finding.node and finding.code == _load_codes()["refused_stop"]:
+            sign = Sign(finding.at, finding.node, "shutdown", "refused", finding.id)
+            yield MissingSequence(sign.node, sign.kind, [sign])
+
+
 @cache
 def _load_codes() -> Mapping[str, Any]:
     codes: Mapping[str, Any] = packaged.table("pcmklog.incidents.sequences", "faults.toml")["missing"]

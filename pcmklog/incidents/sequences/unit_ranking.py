@@ -38,13 +38,14 @@ COMMON_WORDS = re.compile(
     r"|could|cannot|after|usr|s?bin|lib|var|etc|run|srv|opt|log|ocf|local|info|true|false)$"
 )
 PROVIDER = re.compile(
-    r"(?i)database|\bdb\b|sql|redis|cache|queue|\bmq\b|broker|store|vault|token|ident|\bidm|ldap|sssd|kerberos|auth"
+    r"(?i)database|\bdb\b|sql|redis|cache|queue|\bmq\b|broker|messag|mesh|licen[cs]|store|vault|token|ident|\bidm|ldap|sssd|kerberos|auth"
     r"|account|director|\block|registr|coordinat|discover|\bapi\b|backend|session|\bhsm\b|provision|config"
 )
 """Words for what services commonly need, in addition to those of `lacks.toml`."""
 HOUSEKEEPING = re.compile(
     r"(?i)backup|monitor|metric|exporter|telemetr|statist|inventor|scan|virus|malware|complian|audit|report|update"
     r"|upgrade|patch|clean|prune|rotat|\btrim|motd|banner|shipp|forwarder|collector|snmp|nrpe|zabbix|nagios|sensor"
+    r"|\bcpu|power|print|firmware|hardware|\bipmi|\blldp|\bsmart|puppet|\bsalt|\bchef|ansible"
 )
 
 
@@ -148,7 +149,8 @@ class UnitRanking:
             yield 0.5 / (1 + abs(changed - self.own.at) / 30)
         else:
             yield -2 if times.began is None else 0  # without a process or a command, its stop changes almost nothing
-            delay = self._first_complaint - changed
+            # A service may refuse its clients from the beginning of a stop that is still under way.
+            delay = self._first_complaint - (changed if changed <= self._first_complaint else times.first)
             yield 3 / (1 + max(delay, 0)) if delay >= -SLACK_S / 2 else 0
 
     def _list_texts(self, name: str) -> list[str]:

@@ -60,28 +60,30 @@ def ask_sequences(
     if name and means_incident(done.store, done.incidents, name):
         wanted = _add_incident(wanted, name)
         name = None
-    if names := [*filter(None, [name]), *(wanted.nodes if wanted else ())]:
-        chosen = {node for each in names for node in _resolve_nodes(done.store, each, nodes, len(rows))}
-        entries = [entry for entry in entries if entry["node"] in chosen]
-    if wanted and (wanted.since or wanted.until or wanted.around):
-        from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only a time range needs it
+    names = [*filter(None, [name]), *(wanted.nodes if wanted else ())]
+    chosen = {node for each in names for node in _resolve_nodes(done.store, each, nodes, len(rows))} or {*nodes}
+    since, until = _resolve_times(done, wanted)
 
-        since, until = map(format_iso, resolve_time_range(done.store, done.findings, wanted, done.incidents))
-        entries = [
-            entry for entry in entries if entry["began"] <= until and (entry["ended"] or entry["began"]) >= since
-        ]
-    return head | {"sequences": add_origins(done.store, entries)} | _list_tables(done, report, entries)
+    def is_wanted(node: str, began: str, ended: str | None) -> bool:
+        return node in chosen and (until is None or began <= until) and (since is None or (ended or began) >= since)
 
-
-def _list_tables(done: Examined | SavedAnalysis, report: Report, entries: Sequence[Row]) -> dict[str, Any]:
-    """Return the keys with the first step tables for the entries of a list."""
-    tables, names = StepTables(done.store, done.findings, done.parts), {entry["id"] for entry in entries}
-    of_unlogged = {finding for entry in entries if not entry["id"] for finding in entry["findings"]}
-    sequences = [sequence for sequence in list_sequences(done.store) if sequence.name in names]
-    sequences += (start for start, findings in tables.map_unlogged_starts().items() if findings[0].id in of_unlogged)
+    entries = [entry for entry in entries if is_wanted(entry["node"], entry["began"], entry["ended"])]
+    tables = StepTables(done.store, done.findings, done.parts)
+    records = [*rows.values(), *tables.attempts]
+    records = [one for one in records if is_wanted(one.node, format_iso(one.began), format_iso(one.ended))]
     with use_report_zone(report):
-        found = [*islice(list_overview(tables, report, sequences), MAX_TABLES + 1)]
-    return describe_tables(done.store, found[:MAX_TABLES]) | {"has_more_tables": len(found) > MAX_TABLES}
+        found = [*islice(list_overview(tables, report, records), MAX_TABLES + 1)]
+    head |= {"sequences": add_origins(done.store, entries), "has_more_tables": len(found) > MAX_TABLES}
+    return head | describe_tables(done.store, found[:MAX_TABLES])
+
+
+def _resolve_times(done: Examined | SavedAnalysis, wanted: Wanted | None) -> tuple[str | None, str | None]:
+    if not (wanted and (wanted.since or wanted.until or wanted.around)):
+        return None, None
+    from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only a time range needs it
+
+    since, until = resolve_time_range(done.store, done.findings, wanted, done.incidents)
+    return format_iso(since), format_iso(until)
 
 
 def describe_tables(store: Store, tables: Sequence[StepTable]) -> dict[str, Any]:

@@ -53,10 +53,11 @@ def compare_sequences(
     if failing and waterfall:
         waterfall["is_first_fault"] |= failing == marked
         has_root = any(fault.finding.id == incident.root.id for fault in tables.faults.get(failing.id, ()))
-        return waterfall, tables.explain(failing, incident) if waterfall["is_first_fault"] or has_root else None
-    unlogged = (start for start, findings in tables.map_unlogged_starts().items() if incident.root in findings)
+        if waterfall["is_first_fault"] or has_root:
+            return waterfall, tables.explain(failing, incident)
+    unlogged = (start for start, findings in tables.attempts.items() if incident.root in findings)
     attempt = next(unlogged, None)
-    return None, tables.explain(attempt, incident) if attempt else None
+    return waterfall, tables.explain(attempt, incident) if attempt else None
 
 
 def _build_waterfall(

@@ -113,7 +113,11 @@ class _Node:
         signal = parse_leading_number(event.fields.get("signal"))
         if event.kind in KERNEL and signal is None:
             signal = {"kernel.oom_killed": SIGKILL, "kernel.segfault": SIGSEGV}.get(event.kind)
-        ordered = self.stop is not None or (event.kind == "child.terminated" and event.level == "notice")
+        # pacemakerd never forces the controller to end, and resources stay active if it crashes during a shutdown.
+        is_controller_crash = role == "controller" and signal in (SIGABRT, SIGSEGV)
+        ordered = (self.stop is not None and not is_controller_crash) or (
+            event.kind == "child.terminated" and event.level == "notice"
+        )
         ordered = ordered or (signal in (SIGTERM, None) and pid in self.sent and event.kind not in KERNEL)
         self.add(event, Ending(self.node, name, role, pid, event.ts or 0.0, signal, ordered=ordered))
 

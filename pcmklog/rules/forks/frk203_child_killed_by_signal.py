@@ -2,7 +2,8 @@
 
 ## What it finds
 Daemons that ended on a signal outside a shutdown, according to their parent (`terminated with signal`), systemd
-(`code=killed`, `code=dumped`), the kernel (OOM killer, segfault) or the daemons that lost them. Not reported here:
+(`code=killed`, `code=dumped`), the kernel (OOM killer, segfault) or the daemons that lost them. A crash of the
+controller is also reported during a shutdown. Not reported here:
 SIGTERM after `Stopping <daemon>`, a daemon that pacemakerd killed because it did not stop (FRK208) or did not respond
 (FRK209), and one of many in a loop (FRK205).
 

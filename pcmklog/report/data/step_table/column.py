@@ -81,7 +81,7 @@ class Column:
     sequence: SequenceRecord
     is_faulty: bool = False
     cells: dict[Title, Cell] = field(default_factory=dict)
-    named_daemons: set[str] = field(default_factory=set)  # whose faults a cell already describes
+    named_roles: set[str] = field(default_factory=set)  # of the daemons whose faults a cell already describes
     has_failed_operation: bool = False
     own_rows: dict[Title, str] = field(default_factory=dict)  # each with its step, which other columns may have logged
 

@@ -141,10 +141,11 @@ class RowWriter:
     def _write_cell(self, group: Group, title: Title) -> StepCell:
         first = group[0].cells.get(title, Cell())
         is_fault = group[0].is_faulty and first.mark is not None
-        phrases = [*filter(None, [self._write_times(group, title)])]
-        if first.reported is not None:
+        times = self._write_times(group, title)
+        if times and first.reported is not None:
             reported = format_offset(self._find_origin(group[0]).measure(first.reported))
-            phrases.append([f"but systemd reported it as started at {reported}"])
+            times.append(f" by its own message, but systemd reported it as started at {reported}")
+        phrases = [times] if times else []
         text = _join_phrases(phrases, first.words) or ([str(first.absence)] if first.absence else [])
         return {
             "text": merge_text([FAULT * is_fault, *text]),

@@ -10,23 +10,26 @@ from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_family, get_role
 from pcmklog.report.data.step_table.column import Absence, Cell, Column, Mark, Title, Urgency
 from pcmklog.report.data.step_table.milestones import describe_end, find_milestone
 from pcmklog.report.narrative.prose import compose
+from pcmklog.report.sequences.timing import format_seconds
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.sequences.daemon_run import DaemonRunRow
 from pcmklog.state.sequences.draft import Deviation
-from pcmklog.state.sequences.model import OUT_OF_ORDER, STOPPING
-from pcmklog.state.sequences.record import SLACK_S
+from pcmklog.state.sequences.model import ENDED, OUT_OF_ORDER, STOPPING
+from pcmklog.state.sequences.record import SLACK_S, Step
 
 END = "`<subject>` ended"
 COROSYNC_STOPPED, DAEMONS_STOPPED = Title("Corosync stopped"), Title("Daemons stopped")
+COROSYNC_ASKED, PACEMAKER_STOPPED = Title("Corosync asked to stop"), Title("Pacemaker stopped")
 FENCED, LOST = Title("Node fenced"), Title("Cluster software ended")
 DEVIATIONS = {OUT_OF_ORDER: 'before the step "<after>"', "unexpected": "refused", "repeated": "", "slow": "slow"}
+FATAL_S = 2.0  # from a fault to the end of the startup that it cut short
 FENCING_S = 180.0  # after the last message of a node, in which a fencing operation accounts for its silence
 
 
 def mark_faults(column: Column, faults: Sequence[SequenceFault]) -> None:
     """Mark all that went wrong.  What failed comes first, because a step that never came may only follow from that."""
     results = [fault for fault in faults if fault.model.result]
-    for fault in sorted(results, key=lambda fault: fault.model.is_end):
+    for fault in sorted(results, key=lambda fault: (fault.model.is_effect, fault.model.is_end)):
         _mark_result(column, fault, [other.subject for other in results if other.model == fault.model])
     marked_lines = {proof for fault in results for proof in fault.finding.evidence[:1]}
     for run in column.parents:
@@ -41,14 +44,17 @@ def mark_faults(column: Column, faults: Sequence[SequenceFault]) -> None:
     _mark_unreached(column)
 
 
-def mark_unlogged_start(column: Column, findings: Sequence[Finding]) -> None:
-    """Mark the first missing step of an attempt to start in which no daemon came far enough to log its start."""
-    for cell in column.cells.values():
-        if cell.absence is Absence.NOT_REACHED:
-            cell.absence, cell.words, cell.proof = None, [["did not start"]], next(iter(findings[0].evidence), None)
-            for finding in findings:
-                _add_mark(cell, finding, column.sequence.began)
-            return
+def mark_unlogged_attempt(column: Column, findings: Sequence[Finding]) -> None:
+    """Mark an attempt that no daemon logged as its own: the first missing step of a start, or the refusal of a stop."""
+    if column.sequence.kind == "startup":
+        unreached = (cell for cell in column.cells.values() if cell.absence is Absence.NOT_REACHED)
+        cell, words = next(unreached, None) or _get_cell(column, Title("Start"), ""), "did not start"
+    else:
+        cell, words = column.cells[COROSYNC_ASKED], "refused while Pacemaker ran"
+        cell.at = column.sequence.began
+    cell.absence, cell.words, cell.proof = None, [[words]], next(iter(findings[0].evidence), None)
+    for finding in findings:
+        _add_mark(cell, finding, column.sequence.began)
 
 
 def _find_title(column: Column, step: str) -> Title:
@@ -86,6 +92,9 @@ def _mark_result(column: Column, fault: SequenceFault, subjects: Sequence[str]) 
     finding, model = fault.finding, fault.model
     proof = None if fault.is_repeated else next(iter(finding.evidence), None)
     at = coalesce(fault.at, column.sequence.ended)
+    if model.is_effect and (marked := column.list_marked()):  # it only confirms what another cell shows
+        column.cells[marked[0][0]].findings.append(finding.id)
+        return
     if model.is_end and (run := _find_ended_run(column, finding)):
         _add_mark(_mark_end(column, run), finding, coalesce(run.ended, at))
         return
@@ -105,7 +114,7 @@ def _mark_result(column: Column, fault: SequenceFault, subjects: Sequence[str]) 
     if words and words not in cell.words and not is_failed_operation:
         cell.words.append(words)
     if "<subject>" in template:
-        column.named_daemons.update(subjects)
+        column.named_roles.update(map(get_role, subjects))
     _add_mark(cell, finding, min(at, coalesce(cell.at, inf)))
 
 
@@ -122,7 +131,7 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
     title, is_child = Title(END, run.daemon), run.role in PACEMAKER_CHILDREN
     if is_child and column.sequence.kind == "shutdown":
         return column.cells[DAEMONS_STOPPED]
-    if is_child and title not in column.cells and run.daemon in column.named_daemons:
+    if is_child and title not in column.cells and run.role in column.named_roles:
         return column.cells[_find_title(column, f"forked {run.daemon}")]
     if title not in column.cells:
         cell = Cell(run.ended, run.ended_event or run.last_event, [describe_end(run)])
@@ -130,9 +139,9 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
         if ends > 1:
             cell.words.append([f"ended {ends} times in all"])
         reason = next((failure.event for failure in column.sequence.failures if failure.event), None)
-        cell.mark = Mark(Urgency.FAILURE, coalesce(run.ended, inf), reason or cell.proof)
+        cell.mark = Mark(Urgency.FAILURE, coalesce(run.ended, inf) + SLACK_S, reason or cell.proof)  # after its reason
         column.cells[title], column.own_rows[title] = cell, ""
-        column.named_daemons.add(run.daemon)
+        column.named_roles.add(run.role)
     return column.cells[title]
 
 
@@ -157,10 +166,8 @@ def _mark_unreached(column: Column) -> None:
     sequence = column.sequence
     if sequence.outcome in ("complete", "cut off"):
         return
-    last_faults = (column.cells[title].mark for title in column.own_rows)
-    is_blocked = sequence.kind == "startup" and any(
-        mark and abs(mark.at - sequence.ended) <= SLACK_S for mark in last_faults
-    )
+    last_faults = (mark for _, mark in column.list_marked() if mark.urgency is Urgency.FAILURE)
+    is_blocked = sequence.kind == "startup" and any(abs(mark.at - sequence.ended) <= FATAL_S for mark in last_faults)
     standard = [(title, cell) for title, cell in column.cells.items() if title not in column.own_rows]
     for place, (_, cell) in enumerate(standard):
         is_passed = any(later.at is not None and later.is_dependent for _, later in standard[place + 1 :])
@@ -179,8 +186,8 @@ def _find_end_of_wait(column: Column) -> float:
 
 def _mark_wait(column: Column, fault: SequenceFault) -> None:
     """Mark a step that came late or not at all."""
-    if fault.model.cell and fault.subject:
-        _mark_awaited_daemon(column, fault, fault.model.cell)
+    if fault.model.cell and (request := column.sequence.find_step(STOPPING + fault.subject)):
+        _mark_awaited_daemon(column, fault, request)
         return
     cell = _get_cell(column, _find_title(column, fault.step), fault.step)
     if cell.absence is Absence.NOT_REACHED and column.list_marked():
@@ -194,14 +201,25 @@ def _mark_wait(column: Column, fault: SequenceFault) -> None:
     _add_mark(cell, fault.finding, until)
 
 
-def _mark_awaited_daemon(column: Column, fault: SequenceFault, template: str) -> None:
+def _mark_awaited_daemon(column: Column, fault: SequenceFault, request: Step) -> None:
     """Mark the daemon for which a shutdown waited.  If a resource did not stop, the wait only follows from that."""
-    cell = _get_cell(column, _find_row(column, fault), fault.step)
-    cell.words.append(compose(template, subject=fault.subject))
+    sequence, cell = column.sequence, column.cells[DAEMONS_STOPPED]
+    later = sequence.steps[sequence.steps.index(request) + 1 :]
+    ends = (step for step in later if step.step == fault.subject + ENDED or _is_further_stop(step, request))
+    end = next(ends, None)
+    until = end.ts if end else max(sequence.ended, fault.at or -inf)
+    wait = ("" if end else "at least ") + format_seconds(round(until - request.ts))
+    cell.words.append(compose(fault.model.cell or "", subject=fault.subject, wait=wait))
     cell.findings.append(fault.finding.id)
     urgency = Urgency.DEVIATION if column.has_failed_operation else Urgency.FAILURE
-    if request := column.sequence.find_step(STOPPING + fault.subject):
-        cell.absence, cell.mark = None, Mark(urgency, request.ts, request.event)
+    cell.absence, cell.mark = None, Mark(urgency, request.ts, request.event)
+    if end is None and (stopped := column.cells[PACEMAKER_STOPPED]).absence is Absence.NOT_LOGGED:
+        stopped.absence, stopped.awaited_until = None, until
+
+
+def _is_further_stop(step: Step, request: Step) -> bool:
+    is_request = step.step.startswith(STOPPING) and step.step != request.step
+    return is_request or step.step in ("Pacemaker stopped", "plugin stopped")
 
 
 def _mark_deviation(column: Column, deviation: Deviation) -> None:

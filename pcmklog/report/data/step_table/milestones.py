@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_role
 from pcmklog.report.data.step_table.column import Absence, Cell, Column, Mark, Title, Urgency
@@ -16,12 +17,16 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.report.wording import format_count
 from pcmklog.state.host.boots.sequence_steps import list_running_resources
 from pcmklog.state.nodes.run_index import find_run_at
+from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, EndSign
 from pcmklog.state.sequences.model import ADOPTED, ENDED, FORKED, STOPPING, StepModel, is_version_in, load_stack_model
 from pcmklog.state.sequences.readiness import HAS_QUORUM, index_quorum_messages
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, Step
+from pcmklog.state.sequences.units import list_service_events, name_service
+from pcmklog.store import Store, once
 
 PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
+STOP_RESULTS = "node = ? and ts between ? and ? and task = 'stop' and stage = 'result'"
 OTHERWISE = {"startup": "earlier", "shutdown": "no"}
 KEPT_RUNNING_S = 10.0  # for which a layer has to outlive the shutdown of the other one
 
@@ -86,7 +91,7 @@ def _is_layer_running(column: Column, layer: str) -> bool:
         return False
     if sequence.kind == "startup":
         return layer == MESSAGING
-    return bool(coalesce(run.ended, inf) > sequence.ended + KEPT_RUNNING_S)
+    return bool(coalesce(run.ended, run.last, -inf) > sequence.ended + KEPT_RUNNING_S)
 
 
 def _has_passed(sequence: SequenceRecord, model: StepModel) -> bool:
@@ -113,6 +118,29 @@ def _read_corosync(column: Column, milestone: Milestone) -> Cell | None:
 
 def _read_pacemakerd(column: Column, milestone: Milestone) -> Cell | None:
     return _read_step(column, milestone) or _read_beginning(column.pacemakerd)
+
+
+def _read_corosync_request(column: Column, milestone: Milestone) -> Cell | None:
+    """Return when Corosync was asked to stop.  If it hangs, it logs the request long after systemd does."""
+    sequence, logged = column.sequence, _read_step(column, milestone)
+    until = coalesce(logged and logged.at, sequence.ended)
+    for event in list_service_events(column.store, "unit.stopping"):
+        is_then = event.node == sequence.node and sequence.began <= coalesce(event.ts, inf) < until - SLACK_S
+        if is_then and name_service(event) == "Corosync":
+            return Cell(event.ts, event.id)
+    return logged
+
+
+def _read_connection(column: Column, _milestone: Milestone) -> Cell | None:
+    """Return when the cluster connected to a remote node, which may be long after that node was ready."""
+    sequence = column.sequence
+    accepted = _index_connections(column.store).first(sequence.node, sequence.began, sequence.latest)
+    return Cell(accepted.ts, accepted.id) if accepted else None
+
+
+@once
+def _index_connections(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("remote.client_accepted"))
 
 
 def _read_plugin(column: Column, milestone: Milestone) -> Cell | None:
@@ -192,7 +220,11 @@ def _read_resources(column: Column, milestone: Milestone) -> Cell | None:
     running = list_running_resources(column.store, sequence)
     if not running:
         return Cell(absence=Absence.NO_RESOURCES)
-    stopped = [run for run in running if run.stopped is not None and run.stopped <= sequence.ended + SLACK_S]
+    until = sequence.ended + SLACK_S
+    results = select_operations(column.store, STOP_RESULTS, sequence.node, sequence.began - SLACK_S, until)
+    last_results = {row.resource: row for row in results}
+    failed = {resource for resource, row in last_results.items() if not row.ok}
+    stopped = [run for run in running if coalesce(run.stopped, inf) <= until and run.resource not in failed]
     last = max(stopped, key=lambda run: run.stopped or 0.0, default=None)
     if last and len(stopped) == len(running):
         return Cell(last.stopped, last.stopped_event)
@@ -213,7 +245,10 @@ def _read_stops(column: Column, _milestone: Milestone) -> Cell | None:
     count = len(gone - failed_daemons)
     total = len(gone | failed_daemons) if has_finished else len(PACEMAKER_CHILDREN)
     cell = Cell(proof=next((step.event for step in reversed((ended or asked).values())), None))
-    cell.words.append([str(count) if count == total else f"{count} of {total}"])
+    if count < total:
+        cell.words.append([f"{count} of {total}"])
+    else:  # the log may lack the other daemons
+        cell.words.append([str(count) if count >= len(PACEMAKER_CHILDREN) else f"at least {count}"])
     if failed:
         first, others = failed[0], len(failed_daemons) - 1
         cell.words.append(compose("`<daemon>` <end>", daemon=first.daemon, end=describe_end(first)))
@@ -238,6 +273,8 @@ READERS: dict[str, Callable[[Column, Milestone], Cell | None]] = {
     "step": _read_step,
     "corosync": _read_corosync,
     "pacemakerd": _read_pacemakerd,
+    "corosync request": _read_corosync_request,
+    "connection": _read_connection,
     "plugin": _read_plugin,
     "forks": _read_forks,
     "quorum": _read_quorum,

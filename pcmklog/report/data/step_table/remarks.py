@@ -8,7 +8,7 @@ from pcmklog.report import wording
 from pcmklog.report.data.step_table.column import Column, Mark, Proof, Title
 from pcmklog.report.data.step_table.marks import COROSYNC_STOPPED
 from pcmklog.report.data.step_table.subjects import split_units
-from pcmklog.report.narrative.prose import add_citation, cite, list_prose, name, quote_line, say
+from pcmklog.report.narrative.prose import add_citation, cite, list_prose, name, quote_line, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.sequences.timing import format_seconds
 from pcmklog.state.nodes.run_index import find_next_run, find_run_at
@@ -76,6 +76,13 @@ def _read_line(store: Store, proof: Proof | None) -> Evidence | None:
     return None if proof is None else next(iter(store.evidences([proof], most=1)[0]), None)
 
 
+def describe_wait(column: Column, title: Title) -> Prose:
+    """Return the finding about a step that never came.  No single line shows such a fault."""
+    cell = column.cells[title]
+    finding = cell.mark.finding if cell.mark and cell.awaited_until is not None else None
+    return unmarked(finding.title) if finding else []
+
+
 def write_remarks(column: Column, units: Sequence[ShownUnit]) -> Iterator[Prose]:
     """Yield the facts about a failing column that have no cell."""
     yield from _describe_later_corosync(column)
@@ -119,7 +126,7 @@ def _describe_other_ends(column: Column) -> Iterator[Prose]:
     """Yield the daemons that died in a startup without a row of their own, with the line that shows the first end."""
     if column.sequence.kind != "startup":
         return
-    without_row = (run for run in column.runs if run.daemon not in column.named_daemons)
+    without_row = (run for run in column.runs if run.role not in column.named_roles)
     ended = [run for run in without_row if run not in column.parents and column.has_ended_badly(run)]
     ended = [run for run in ended if run.ended_event is not None and run.how != "lost"]
     if ended and (line := _read_line(column.store, ended[0].ended_event)):

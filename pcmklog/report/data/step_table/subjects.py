@@ -6,6 +6,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.sequences.units import SequenceFailure, ShownUnit, UnitTimes
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.step_table.column import Absence, Cell, Column, Mark, Title, Urgency
 from pcmklog.report.narrative.prose import compose
 from pcmklog.report.narrative.types import Prose
@@ -15,6 +16,7 @@ from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
 MAX_RESOURCES, MAX_UNITS = 2, 3
+SAME_FAILURE_S = 2.0  # between the lines of several daemons about one result
 OPERATIONS = "node = ? and ts between ? and ? and stage in ('request', 'result')"
 EXPECTED_TASKS = {"startup": ("start", "promote"), "shutdown": ("stop", "demote")}
 TASK_NAMES = {"promote": "Promotion", "demote": "Demotion"}
@@ -44,6 +46,14 @@ class Operation(NamedTuple):
         """When it was requested, or else when it ended."""
         first = self.request or self.result
         return first.ts if first else 0.0
+
+    def is_reported_by(self, finding: Finding) -> bool:
+        """Return whether a finding is about the failure of this operation.  It may cite another line of that."""
+        result = self.result
+        if result is None or result.ok or (finding.node, finding.operation) != (result.node, self.task):
+            return False
+        is_then = finding.at is not None and abs(finding.at - result.ts) <= SAME_FAILURE_S
+        return result.event in finding.evidence or (is_then and self.resource in map(strip_instance, finding.resources))
 
 
 def _list_operations(store: Store, sequence: SequenceRecord) -> Iterator[Operation]:
@@ -76,8 +86,7 @@ def list_failed_operations(store: Store, sequence: SequenceRecord, root: Finding
         if operation.task in EXPECTED_TASKS[sequence.kind] and (has_failed or has_hung):
             failed.append(operation)
     if root and root.operation and root.node == sequence.node:
-        of_root = (one for one in _list_operations(store, sequence) if one.result and one.result.event in root.evidence)
-        failed[:0] = [one for one in of_root if one.result and not one.result.ok][:1]
+        failed[:0] = [one for one in _list_operations(store, sequence) if one.is_reported_by(root)][:1]
     distinct = {(one.resource, one.task): one for one in reversed(failed)}
     return [one for one in failed if distinct[one.resource, one.task] is one][:MAX_RESOURCES]
 
@@ -138,7 +147,9 @@ def fill_units(columns: Sequence[Column], failing: Column, units: Sequence[Shown
         titles.append(title := Title(UNIT_TITLES[kind], unit.name))
         for column in columns:
             if times := unit.times.get(column.sequence.id):
-                column.cells[title] = _describe_unit(times, kind)
+                column.cells[title] = cell = _describe_unit(times, kind)
+                if unit.overlap == "unready" and times.ready is None:  # the faulty column has another measure
+                    cell.words.append(["according to systemd"])
         cell = failing.cells.setdefault(title, Cell())
         cell.words += _describe_overlap(unit, failed)
         if unit.is_cause:
@@ -147,7 +158,9 @@ def fill_units(columns: Sequence[Column], failing: Column, units: Sequence[Shown
         titles.append(title := Title(f"{len(others)} other units"))
         for column in columns:
             cells = (_describe_unit(times, kind) for unit in others if (times := unit.times.get(column.sequence.id)))
-            if dated := sorted((cell for cell in cells if cell.at is not None), key=lambda cell: cell.at or 0.0):
+            if dated := sorted(
+                (cell for cell in cells if cell.at is not None and not cell.words), key=lambda cell: cell.at or 0.0
+            ):
                 column.cells[title] = Cell(dated[0].at, dated[0].proof, until=dated[-1].at)
         if len({unit.overlap for unit in others}) == 1:
             failing.cells.setdefault(title, Cell()).words += _describe_overlap(

@@ -1,13 +1,14 @@
 """Build the step tables of a bundle.  Every view gets its table from `StepTables`."""
 
 from collections.abc import Collection, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
+from math import inf
 
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
-from pcmklog.incidents.sequences.missing import list_missing_sequences
+from pcmklog.incidents.sequences.missing import list_missing_sequences, list_refused_stops
 from pcmklog.incidents.sequences.units import SequenceFailure, ShownUnit, select_units
 from pcmklog.model import Finding
 from pcmklog.report.data.step_table import layout, marks, remarks, subjects
@@ -20,7 +21,7 @@ from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_se
 from pcmklog.store import Store
 
 MAX_ATTEMPTS = 50  # of a restart loop, which share a column if they end alike
-UNLOGGED = 0  # the id of an attempt to start that is no sequence, because no daemon logged it
+UNLOGGED = 0  # the id of an attempt to start or stop that is no sequence, because no daemon logged it
 
 
 class StepTables:
@@ -41,16 +42,18 @@ class StepTables:
         """Return whether a sequence went wrong by its outcome, by its deviations, or according to a finding."""
         return sequence.outcome in BAD_OUTCOMES or bool(sequence.deviations) or sequence.id in self.faults
 
-    def map_unlogged_starts(self) -> dict[SequenceRecord, list[Finding]]:
-        """Return a record without steps for each start that failed before a daemon logged it, with its findings."""
+    @cached_property
+    def attempts(self) -> dict[SequenceRecord, list[Finding]]:
+        """A record without steps, and the findings, for each start or stop that failed before a daemon logged it."""
         sequences, by_id = list_sequences(self.store), {finding.id: finding for finding in self._findings}
-        stacks = {sequence.node: sequence.stack for sequence in sequences}
-        found = {}
-        for node, kind, signs in list_missing_sequences(sequences, self._findings, ()):
-            if kind == "startup":
-                at = signs[0].at
-                record = SequenceRecord(UNLOGGED, node, kind, stacks[node], at, at, "failed", "", None, None, None)
-                found[record] = [by_id[sign.finding] for sign in signs if sign.finding]
+        marking = {fault.finding.id for faults in self.faults.values() for fault in faults}
+        stacks, found = {row.name: row.stack for row in self.store.table("node")}, {}
+        missing = list_missing_sequences(sequences, self._findings, ())
+        refusals = list_refused_stops(finding for finding in self._findings if finding.id not in marking)
+        for node, kind, signs in (*(one for one in missing if one.kind == "startup"), *refusals):
+            at, outcome = signs[0].at, "failed" if kind == "startup" else "refused"
+            record = SequenceRecord(UNLOGGED, node, kind, stacks.get(node) or "", at, at, outcome, "", None, None, None)
+            found[record] = [by_id[sign.finding] for sign in signs if sign.finding]
         return found
 
     def explain(
@@ -75,6 +78,9 @@ class StepTables:
         self._link_findings(main, operations)
         failure = self._find_failure(main, operations)
         units = select_units(self.store, sequence, compared, failure, incident)
+        if not operations:  # the cluster software needs few units, so the most relevant one is enough
+            starting = [unit for unit in units if unit.overlap == "starting"]
+            units = [unit for unit in units if unit.is_cause] or starting[:1]
         unit_rows = subjects.fill_units(columns, main, units, failure.resource)
         causes = [title for title, unit in zip(unit_rows, units, strict=False) if unit.is_cause]
         events = ("began", "ended") if causes else ("ended",)  # the beginning matters only for its order
@@ -99,7 +105,7 @@ class StepTables:
         fill_milestones(column)
         subjects.fill_operations(column, operations, is_failing=is_main)
         if sequence.id == UNLOGGED:
-            marks.mark_unlogged_start(column, self.map_unlogged_starts()[sequence])
+            marks.mark_unlogged_attempt(column, self.attempts[sequence])
         marks.mark_faults(column, self.faults.get(sequence.id, ()))
         return column
 
@@ -107,7 +113,7 @@ class StepTables:
         """Give the cell of each failed operation its finding, which knows the best line to quote."""
         for operation in operations:
             cell = column.cells[subjects.name_operation(operation)]
-            finding = next((one for one in self._findings if one.operation and cell.proof in one.evidence), None)
+            finding = next((one for one in self._findings if operation.is_reported_by(one)), None)
             if finding and cell.mark and not cell.findings:
                 cell.mark, cell.findings = cell.mark._replace(finding=finding), [finding.id]
 
@@ -115,7 +121,7 @@ class StepTables:
     def _find_failure(column: Column, operations: Sequence[subjects.Operation]) -> SequenceFailure:
         if operations:
             return subjects.describe_failure(column.sequence, operations[0])
-        at = min([column.sequence.ended, *(mark.at for _, mark in column.list_marked()[:1])])
+        at = next((mark.at for _, mark in column.list_marked() if mark.at < inf), column.sequence.ended)
         return SequenceFailure(at, at)
 
     def _lay_out(
@@ -153,5 +159,6 @@ class StepTables:
             "columns": [layout.describe_group(group, main if is_explained else None) for group in groups],
             "rows": [writer.write(title, is_first_difference=title == first) for title in titles],
             "lines": [*map(build_evidence_row, remarks.quote_mark(self.store, mark, nodes) if mark else ())],
+            "finding": remarks.describe_wait(main, first) if first else [],
             "remarks": [*remarks.write_remarks(failing, units)] if failing else [],
         }

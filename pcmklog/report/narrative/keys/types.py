@@ -329,6 +329,7 @@ class StepTable(TypedDict):
     columns: list[StepColumn]
     rows: list[StepRow]
     lines: list[dict[str, Any]]
+    finding: Prose  # of a first difference that is a step which never came
     remarks: list[Prose]
 
 

@@ -37,7 +37,7 @@ def write_step_table(account: Account, evidence: Sequence[ListedLine]) -> list[B
     if writer.reader == "customer":  # an author chooses which lines the customer gets, in the part "Evidence"
         blocks = [make_table(writer, table), *make_paragraphs(plain(LEGEND), tone="quiet")]
     else:
-        blocks = write_table(writer, table, evidence)
+        blocks = write_table(writer, table | {"finding": []}, evidence)  # the account of the incident says that
     return make_section(headings.STEP_TABLES[table["kind"]], blocks)
 
 
@@ -51,7 +51,11 @@ def write_table(writer: Writer, table: StepTable, quoted: Sequence[ListedLine] =
     texts = {line.text for line in quoted}  # another copy of the log may be quoted
     is_repeated = all(line.citation.text in places or line.text in texts for line in lines)
     listing = [] if is_repeated else [Listing(lines)]
-    return [make_table(writer, table), *listing, *make_paragraphs(*map(writer.resolve, table["remarks"]))]
+    return [
+        make_table(writer, table),
+        *listing,
+        *make_paragraphs(*map(writer.resolve, (table["finding"], *table["remarks"]))),
+    ]
 
 
 def make_table(writer: Writer, table: StepTable) -> Table:

@@ -21,10 +21,7 @@ READY_S = 300.0  # after its start, in which a unit may still be getting ready
 READY = re.compile(r"(?i)\b(?:ready|listening|accepting|serving|online|operational|(?:is|are|now) (?:up|available))\b")
 NOT_READY = re.compile(rf"(?i){ERROR_WORDS}|\b(?:not|no longer|wait\w* for|until|before)\b")
 WORKING = re.compile(r"(?i)\b[a-z]{3,}ing\b")
-WORK_DONE = re.compile(
-    r"(?i)\b(?:done|completed?|finished|loaded|mounted|unlocked|unsealed|established|connected|initiali[sz]ed|opened"
-    r"|written|published|installed|started|synchroni[sz]ed|up)\b"
-)
+WORK_DONE = re.compile(r"(?i)\b(?:[a-z]{3,}ed|done|complete|written|up)\b")
 
 
 class UnitTimes(NamedTuple):
