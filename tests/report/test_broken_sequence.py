@@ -10,7 +10,7 @@ from pcmklog.incidents.sequences.faults import map_faults
 from pcmklog.model import Finding
 from pcmklog.report.data.sequences import build_fault_row
 from pcmklog.report.sequences.comparison import compare_with_good
-from pcmklog.report.text import summary
+from pcmklog.report.text import full_text
 from pcmklog.state.sequences.record import SequenceRecord, Step
 from tests.support.reports import sample_report
 
