@@ -19,17 +19,16 @@ NOT_ABOUT_A_STEP = {
     "FRK207": "daemons outlived their parent, whose end is the fault",
     "FRK211": "an alert agent is no part of a startup",
     "VER301": "the stack is outdated, but it works",
-    "VER304": "the versions of the nodes differ",
     "VER305": "the version has known bugs",
     "VER307": "the version is outdated",
-    "VER311": "a version has changed",
+    "VER311": "only a pacemakerd that does not match its plugin is a step",
     "VER312": "the versions of the nodes differ",
 }
 """The findings about ordering, forks and versions that need not mark a sequence, each with the reason."""
 AFTERMATH = {("FRK204", "without-parent")}
 """A variant that follows from the end of pacemakerd, and has only the latest possible time."""
 ABOUT_ONE_KIND = {
-    "startup": ("ORD103", "ORD104", "ORD105", "ORD107", "ORD113", "VER302"),
+    "startup": ("ORD103", "ORD104", "ORD105", "ORD107", "ORD113", "VER302", "VER304"),
     "shutdown": ("FRK208", "ORD102", "ORD106", "ORD108", "ORD115"),
 }
 """These may lie within a sequence of the other kind, such as a startup whose last step was not logged."""

@@ -23,7 +23,8 @@ upgrade was planned, an automatic update did this.
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.database.near import index_by_time
+from pcmklog.database.near import index_by_timefrom dataclasses import replace
+
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import index_messaging_runs
@@ -64,7 +65,7 @@ def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
     yield from map(_describe_restart, restarts)
     told = {restart.start.id for restart in restarts if restart.start}
     yield from (finding for finding in _changed(store, starts) if finding.evidence[0] not in told)
-    yield from _plugin(store, starts)
+    yield from (replace(finding, variant="plugin") for finding in _plugin(store, starts))
     yield from _installed(store)
 
 

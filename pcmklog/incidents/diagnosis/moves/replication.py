@@ -174,8 +174,7 @@ def _is_refused(finding: Finding, lapse: Finding) -> bool:
 
 def _lacks_promotion(case: Case, finding: Finding) -> bool:
     blockage = find_blockage(case.store, finding)
-    is_unscored = blockage is not None and any(one.kind == "no-promotion-score" for one in blockage.roots)
-    return is_unscored or finding.variant == "promotion-missing"
+    return blockage is not None and any(one.kind == "no-promotion-score" for one in blockage.roots)
 
 
 def _is_in_incident(case: Case, at: float) -> bool:

@@ -41,6 +41,7 @@ class Urgency(IntEnum):
     FAILURE = 1
     DEVIATION = 2
     SIDE_EFFECT = 3
+    UNFINISHED = 4  # an operation that another fault may have cut short
 
 
 class Mark(NamedTuple):
@@ -68,6 +69,7 @@ class Cell:
     until: float | None = None
     reported: float | None = None
     is_dependent: bool = False  # it is a standard row that needs the rows above it
+    is_passed: bool = False  # its line is missing, but a step that needs it is logged
     is_lower_bound: bool = False  # it happened at some time after `at`
     mark: Mark | None = None
     findings: list[str] = field(default_factory=list)

@@ -170,7 +170,9 @@ def _mark_unreached(column: Column) -> None:
     is_blocked = sequence.kind == "startup" and any(abs(mark.at - sequence.ended) <= FATAL_S for mark in last_faults)
     standard = [(title, cell) for title, cell in column.cells.items() if title not in column.own_rows]
     for place, (_, cell) in enumerate(standard):
-        is_passed = any(later.at is not None and later.is_dependent for _, later in standard[place + 1 :])
+        is_passed = cell.is_passed or any(
+            later.at is not None and later.is_dependent for _, later in standard[place + 1 :]
+        )
         if is_blocked and cell.is_dependent and cell.absence is Absence.NOT_LOGGED and not is_passed:
             cell.absence = Absence.NOT_REACHED
         is_blocked |= cell.is_dependent and cell.mark is not None and cell.awaited_until is not None
@@ -193,7 +195,7 @@ def _mark_wait(column: Column, fault: SequenceFault) -> None:
     if cell.absence is Absence.NOT_REACHED and column.list_marked():
         cell.findings.append(fault.finding.id)
         return
-    until = coalesce(fault.at, _find_end_of_wait(column))
+    until = coalesce(fault.at, max(_find_end_of_wait(column), fault.finding.at or -inf))
     if cell.at is not None:
         cell.words = cell.words or [["late"]]
     elif cell.mark is None and cell.absence is not Absence.NOT_REACHED:
@@ -211,6 +213,9 @@ def _mark_awaited_daemon(column: Column, fault: SequenceFault, request: Step) ->
     wait = ("" if end else "at least ") + format_seconds(round(until - request.ts))
     cell.words.append(compose(fault.model.cell or "", subject=fault.subject, wait=wait))
     cell.findings.append(fault.finding.id)
+    for other in column.cells.values():
+        if other.mark and other.mark.urgency is Urgency.UNFINISHED:  # the stall shows that this stop did hang
+            other.mark = other.mark._replace(urgency=Urgency.FAILURE)
     urgency = Urgency.DEVIATION if column.has_failed_operation else Urgency.FAILURE
     cell.absence, cell.mark = None, Mark(urgency, request.ts, request.event)
     if end is None and (stopped := column.cells[PACEMAKER_STOPPED]).absence is Absence.NOT_LOGGED:
@@ -229,7 +234,8 @@ def _mark_deviation(column: Column, deviation: Deviation) -> None:
     if is_missing and is_explained and title not in column.cells:
         return
     cell = _get_cell(column, title, deviation.step)
-    if cell.mark or (is_missing and cell.at is not None) or (is_explained and cell.absence is Absence.NOT_REACHED):
+    has_happened = is_missing and (cell.at is not None or (cell.is_passed and is_explained))
+    if cell.mark or has_happened or (is_explained and cell.absence is Absence.NOT_REACHED):
         return
     if is_missing and cell.absence is Absence.NOT_LOGGED:
         cell.absence, cell.awaited_until = None, _find_end_of_wait(column)

@@ -78,7 +78,9 @@ def _explain_absence(column: Column, milestone: Milestone, model: StepModel) -> 
     sequence = column.sequence
     if model.layer not in sequence.layers and _is_layer_running(column, model.layer):
         return Cell(words=[[milestone.otherwise or OTHERWISE[sequence.kind]]])
-    if column.has_died and not _has_passed(sequence, model):
+    if _has_passed(sequence, model):
+        return Cell(absence=Absence.NOT_LOGGED, is_passed=True)
+    if column.has_died:
         return Cell(absence=Absence.NOT_REACHED)
     return Cell(absence=Absence.NEVER_LOGGED if is_version_in(sequence.version, model.quiet) else Absence.NOT_LOGGED)
 
@@ -95,9 +97,9 @@ def _is_layer_running(column: Column, layer: str) -> bool:
 
 
 def _has_passed(sequence: SequenceRecord, model: StepModel) -> bool:
-    """Return whether a step that follows this one in the same layer is logged."""
+    """Return whether a step that needs this one is logged."""
     models = load_stack_model(sequence.stack or "").get_steps(sequence.kind)
-    followers = (other.step for other in models if model.step in other.after and other.layer == model.layer)
+    followers = (other.step for other in models if model.step in other.after)
     patterns = [step.replace("<child>", "*") for step in followers]
     return any(fnmatchcase(step.step, pattern) for step in sequence.steps for pattern in patterns)
 
@@ -209,7 +211,8 @@ def _await_quorum(column: Column, until: float) -> Cell | None:
     if has_corosync_died:
         return None
     if logged:
-        return Cell(proof=logged[-1].id, awaited_until=max(logged[-1].ts, sequence.ended))
+        failures = (failure.at for failure in sequence.failures)
+        return Cell(proof=logged[-1].id, awaited_until=max(logged[-1].ts, sequence.ended, *failures))
     return Cell(absence=Absence.NOT_LOGGED)
 
 

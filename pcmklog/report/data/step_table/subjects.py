@@ -119,7 +119,7 @@ def fill_operations(column: Column, failed: Sequence[Operation], *, is_failing: 
 def _describe_result(sequence: SequenceRecord, operation: Operation) -> Cell:
     result, request = operation.result, operation.request
     if result is None and request and sequence.outcome != "complete":
-        mark = Mark(Urgency.FAILURE, request.ts, request.event)
+        mark = Mark(Urgency.UNFINISHED, request.ts, request.event)
         return Cell(proof=request.event, awaited_until=sequence.ended, mark=mark)
     if result is None:
         return Cell(absence=Absence.NOT_LOGGED)
