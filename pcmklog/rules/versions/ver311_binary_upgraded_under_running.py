@@ -21,10 +21,10 @@ upgrade was planned, an automatic update did this.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import pairwise
 
-from pcmklog.database.near import index_by_timefrom dataclasses import replace
-
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import index_messaging_runs
