@@ -203,6 +203,7 @@ FORMS: dict[str, Form] = {
     "report/notes/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
+    "report/data/step_table/milestones.toml": Keys(startup=RECORD, shutdown=RECORD),
     "report/narrative/parts/customer_steps.toml": Keys(
         "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
     ),

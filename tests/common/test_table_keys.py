@@ -22,6 +22,7 @@ from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
+from pcmklog.report.data.step_table import milestones
 from pcmklog.rules.advice import guard, hazard_steps, runbook
 from pcmklog.rules.engine import causes, patterns, suppress
 from pcmklog.state.divergence import readings
@@ -45,6 +46,9 @@ LOADERS = {
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],
     "incidents/sequences/faults.toml": faults.load_fault_models.__wrapped__,
+    "report/data/step_table/milestones.toml": lambda: [
+        milestones.load_milestones.__wrapped__(kind) for kind in ("startup", "shutdown")
+    ],
     "rules/advice/hazards.toml": hazard_steps.load_words.__wrapped__,
     "rules/advice/risks.toml": guard.load_risks.__wrapped__,
     "rules/advice/runbooks/*": runbook.load_runbooks.__wrapped__,

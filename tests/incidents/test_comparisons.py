@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.comparisons.changes.value import CommandRan, Link, RankedChange
+from pcmklog.incidents.comparisons.changes.value import Link, RankedChange
 from pcmklog.incidents.comparisons.comparison import Comparison, OtherVersion
 from pcmklog.incidents.comparisons.last_lines import pair_other_values, select_last_lines
 from pcmklog.incidents.comparisons.lead import Lead
@@ -52,7 +52,7 @@ def test_the_first_error_is_kept_before_a_long_shutdown():
 )
 def test_a_change_needs_a_link_if_the_runs_used_different_software(link, has_other_version, is_shown):
     command = Activity(5.0, "n1", "command", "ops", "ln -s /opt/a /opt/b", Line(1, 1))
-    change = RankedChange(at=5.0, node="n1", act=CommandRan(command.subject), proof=command.proof, link=Link(link))
+    change = RankedChange(at=5.0, node="n1", act=(command.subject,), proof=command.proof, link=Link(link))
     comparison = Comparison(
         at=10.0,
         other_values=(tuple(make_lines("version 7", "version 8")),),

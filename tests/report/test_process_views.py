@@ -10,7 +10,7 @@ import pytest
 from pcmklog.analyze import build_report
 from pcmklog.query.sequences.answer import ask_sequences
 from pcmklog.query.sequences.views import render_sequences
-from pcmklog.report.sequences.process_tree import build_process_trees
+from pcmklog.report.sequences.process_tree import build_process_trees, describe_exit
 from pcmklog.timeline.build import read_timeline
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once
@@ -133,8 +133,9 @@ def test_the_text_has_the_parents_and_ends_of_the_tree(sample):
     trees = {tree.node: tree for tree in build_process_trees(report, most=len(report["processes"]))}
     for sequence in report["sequences"]:
         known = {
-            (parent and name_process(parent.process), name_process(branch.process), branch.end)
+            (parent and name_process(parent.process), name_process(branch.process), end)
             for branch, parent in walk_tree(trees[sequence["node"]].branches)
+            for end in (branch.end, describe_exit(branch.process))  # a sequence may have only the first run of a loop
         }
         printed, parent = set(), None
         for indent, name, end in re.findall(

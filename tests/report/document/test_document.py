@@ -116,7 +116,8 @@ def test_colour_replaces_the_backticks():
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
 def test_a_post_mortem_has_the_sections_in_order(bundle):
     headings = [heading.partition(" (")[0] for heading in build(bundle) if heading != "Comparisons"]
-    expected = [*SHORT_ANSWERS[bundle], "Timeline", "Evidence", "What to do"]
+    step_table = [] if bundle == FENCED else ["The startup, step by step"]
+    expected = [*SHORT_ANSWERS[bundle], *step_table, "Timeline", "Evidence", "What to do"]
     assert headings[: len(expected)] == expected
 
 
