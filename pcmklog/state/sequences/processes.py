@@ -4,10 +4,11 @@ The start, PID, parent and end of each process are those of its run in `daemon_r
 """
 
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MCP, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
 from pcmklog.store import Query, Store, once
@@ -75,12 +76,18 @@ def map_last_child_ends(store: Store) -> dict[int, float]:
     return ends
 
 
+@once
+def map_runs_by_node(store: Store) -> Mapping[str, Sequence[DaemonRunRow]]:
+    """Return the runs of each node."""
+    return group_rows(read_runs(store), "node")
+
+
 def select_run_ids(store: Store, sequence: SequenceRecord) -> set[int]:
     """Return the IDs of the runs that a sequence started or stopped, and of their children at that time."""
     parents = {run for run in (sequence.messaging, sequence.mcp) if run is not None}
     return parents | {
         run.id
-        for run in read_runs(store)
+        for run in map_runs_by_node(store)[sequence.node]
         if (run.parent in parents or run.forked_by in parents)
         and coalesce(run.began, -inf) <= sequence.ended + SLACK_S
         and coalesce(run.ended, inf) >= sequence.began

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding, Line
 from pcmklog.report.narrative.types import Prose
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
-from pcmklog.state.sequences.processes import select_run_ids
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow
+from pcmklog.state.sequences.processes import map_runs_by_node, select_run_ids
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
 from pcmklog.store import Store
 
@@ -91,7 +91,7 @@ class Column:
     def runs(self) -> list[DaemonRunRow]:
         """The processes that the sequence started or stopped, and those that ended on its node during a shutdown."""
         sequence, ids = self.sequence, select_run_ids(self.store, self.sequence)
-        own = (run for run in read_runs(self.store) if run.node == sequence.node)
+        own = map_runs_by_node(self.store)[sequence.node]
         return [run for run in own if run.id in ids or (sequence.kind == "shutdown" and self.has_ended_badly(run))]
 
     def has_ended_badly(self, run: DaemonRunRow) -> bool:
