@@ -9,7 +9,7 @@ from pcmklog.incidents.sequences.units import select_units
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
-from pcmklog.report.data.step_table.subjects import describe_failure, list_failed_operations
+from pcmklog.report.data.step_table.subjects import describe_failure, list_failed_operations, map_first_operations
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import (
@@ -25,11 +25,9 @@ from pcmklog.state.host.boots.sequence_steps import (
     TASKS,
     HostStep,
     find_sequence,
-    find_span,
     involves_host,
-    list_unit_steps,
 )
-from pcmklog.state.resources.operations import select_operations
+from pcmklog.state.host.boots.unit_times import SequenceUnits
 from pcmklog.state.sequences.good_runs import has_faults
 from pcmklog.state.sequences.model import StepModel
 from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
@@ -39,7 +37,6 @@ CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before any
 MAX_RESOURCES, MAX_ORDERS = 3, 3
 STACK_STEPS = {("startup", "Corosync"): "Corosync started", ("shutdown", "Corosync"): "Corosync unloads"}
 """The steps that need a unit where a claim names the stack in place of a resource."""
-OPERATIONS = "node = ? and resource = ? and task = ? and ts between ? and ? and stage in ('request', 'result')"
 
 
 def compare_sequences(
@@ -181,24 +178,21 @@ class _ColumnBuilder:
         }
 
     def _list_units(self, sequence: SequenceRecord, *, is_failing: bool) -> Iterator[WaterfallStep]:
-        logged = list_unit_steps(self.store, sequence) if self.needs else []
+        logged = SequenceUnits(self.store, sequence, sequence.ended).times if self.needs else {}
         for need in self.needs:
             names, name, claim = list_unit_names(self.store, need), need.name_step(sequence), need.claim
-            if own := [step for step in logged if step.unit in names]:
-                since = min((step.since for step in own if step.since is not None), default=None)
-                yield self._describe(own[-1]._replace(step=name, since=since))
+            if times := next((logged[own] for own in sorted(names) if own in logged), None):
+                yield self._describe(HostStep(name, times.done or times.first, times.proof, times.began))
             elif is_failing and claim.at is not None and not (need.is_holder or need.was_never_started):
                 yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))
 
     def _list_operations(self, sequence: SequenceRecord) -> Iterator[WaterfallStep]:
         """Yield the first start or stop of each resource, from its request to its result."""
-        since, until = sequence.began - SLACK_S, find_span(self.store, sequence).until
+        operations = map_first_operations(self.store, sequence) if self.resources else {}
         for resource in self.resources:
-            rows = select_operations(
-                self.store, OPERATIONS, sequence.node, resource, TASKS[sequence.kind], since, until
-            )
-            if result := next((row for row in rows if row.stage == "result" and row.result != "pending"), None):
-                step = HostStep(name_step(sequence, resource), result.ts, result.event, rows[0].ts)
+            operation = operations.get((resource, TASKS[sequence.kind]))
+            if operation and (result := operation.result):
+                step = HostStep(name_step(sequence, resource), result.ts, result.event, operation.began)
                 yield self._describe(step, failed=not result.ok)
 
     def _describe(self, step: HostStep, *, failed: bool = False) -> WaterfallStep:

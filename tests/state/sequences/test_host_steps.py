@@ -2,7 +2,8 @@
 
 import pytest
 
-from pcmklog.state.host.boots.sequence_steps import find_sequence, list_host_steps, list_unit_steps
+from pcmklog.state.host.boots.sequence_steps import find_sequence, list_host_steps
+from pcmklog.state.host.boots.unit_times import SequenceUnits
 from pcmklog.state.sequences.good_runs import choose_comparisons, has_faults
 from pcmklog.state.sequences.record import list_sequences
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop, text
@@ -65,9 +66,9 @@ def test_the_steps_of_systemd_run_from_the_boot_to_the_power_off(tmp_path, has_n
     assert name_steps(store, 0) == ["host booted", "multipathd started", "network online", "first resource started"]
     assert name_steps(store, 1) == ["host shutdown begun", "D-Bus stopped", "power-off or reboot"]
     startup = list_sequences(store)[0]
-    (unit,) = list_unit_steps(store, startup)
-    assert unit.ts - unit.since == 3
-    assert find_sequence(store, "node1", unit.ts) == startup
+    (unit,) = SequenceUnits(store, startup, startup.ended).times.values()
+    assert unit.done - unit.began == 3
+    assert find_sequence(store, "node1", unit.done) == startup
     assert not store.table("deviation")
 
 

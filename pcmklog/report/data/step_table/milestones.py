@@ -78,7 +78,7 @@ def _explain_absence(column: Column, milestone: Milestone, model: StepModel) -> 
     sequence = column.sequence
     if model.layer not in sequence.layers and _is_layer_running(column, model.layer):
         return Cell(words=[[milestone.otherwise or OTHERWISE[sequence.kind]]])
-    if _has_passed(sequence, model):
+    if model.step in milestone.steps and _has_passed(sequence, model):
         return Cell(absence=Absence.NOT_LOGGED, is_passed=True)
     if column.has_died:
         return Cell(absence=Absence.NOT_REACHED)

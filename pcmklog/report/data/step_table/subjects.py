@@ -70,7 +70,8 @@ def _list_operations(store: Store, sequence: SequenceRecord) -> Iterator[Operati
     yield from (Operation(*key, request, None) for key, request in requests.items())
 
 
-def _map_first_operations(store: Store, sequence: SequenceRecord) -> dict[tuple[str, str], Operation]:
+def map_first_operations(store: Store, sequence: SequenceRecord) -> dict[tuple[str, str], Operation]:
+    """Return the first operation around a sequence for each resource and task."""
     first: dict[tuple[str, str], Operation] = {}
     for operation in _list_operations(store, sequence):
         first.setdefault((operation.resource, operation.task), operation)
@@ -80,7 +81,7 @@ def _map_first_operations(store: Store, sequence: SequenceRecord) -> dict[tuple[
 def list_failed_operations(store: Store, sequence: SequenceRecord, root: Finding | None) -> list[Operation]:
     """Return the first starts or stops that failed or hung, after the operation of an incident's `root`, if any."""
     failed = []
-    for operation in _map_first_operations(store, sequence).values():
+    for operation in map_first_operations(store, sequence).values():
         has_hung = operation.result is None and sequence.kind == "shutdown" and sequence.outcome != "complete"
         has_failed = operation.result is not None and not operation.result.ok
         if operation.task in EXPECTED_TASKS[sequence.kind] and (has_failed or has_hung):
@@ -105,7 +106,7 @@ def name_operation(operation: Operation, event: str = "ended") -> Title:
 
 def fill_operations(column: Column, failed: Sequence[Operation], *, is_failing: bool) -> None:
     """Give a column the cells for the operations that failed in the failing column, which may be itself."""
-    own = {} if is_failing or not failed else _map_first_operations(column.store, column.sequence)
+    own = {} if is_failing or not failed else map_first_operations(column.store, column.sequence)
     for wanted in failed:
         operation = wanted if is_failing else own.get((wanted.resource, wanted.task))
         if operation is None or (wanted.task not in EXPECTED_TASKS[column.sequence.kind] and not is_failing):

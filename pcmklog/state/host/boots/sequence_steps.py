@@ -14,7 +14,6 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.tables import NO_SERVICES, Run, index_services, list_runs
 from pcmklog.state.sequences.record import FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Row, Store, once
@@ -28,7 +27,6 @@ UNIT_KINDS = {
 }
 """The kinds of events of a unit: that of the begin of its job, and then those of the end."""
 TASKS = {"startup": "start", "shutdown": "stop"}
-UNIT_ACTIONS = {"startup": ("starting", "started", "finished"), "shutdown": ("stopping", "stopped", "deactivated")}
 # Any other systemd than process 1 is the manager of a user, with a D-Bus of its own.
 EVENTS = """
 select id, node, ts, kind, daemon, text from event
@@ -48,16 +46,12 @@ class HostStepModel(NamedTuple):
 
 
 class HostStep(NamedTuple):
-    """A step that was done at `ts`; `since` is when it was begun, if that is logged.
-
-    Of a job of which only the begin is logged, both are that time.  `unit` is set for a step of `list_unit_steps`.
-    """
+    """A step that was done at `ts`; `since` is when it was begun, if that is logged."""
 
     step: str
     ts: float
     proof: int | Line | None
     since: float | None = None
-    unit: str = ""
 
 
 class Span(NamedTuple):
@@ -107,22 +101,6 @@ def list_host_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
     proofs = {step.proof for step in found}
     found += (step for step in _list_storage_steps(store, sequence, span) if step.proof not in proofs)
     return sorted(found, key=lambda step: step.ts)
-
-
-def list_unit_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
-    """Return the first start or stop of each systemd unit around a sequence, in order; `unit` is its name as logged."""
-    begin, *ends = UNIT_ACTIONS[sequence.kind]
-    task = TASKS[sequence.kind]
-    steps: dict[str, HostStep] = {}
-    finished: set[str] = set()
-    for change in read_unit_changes(store, sequence.node, *find_span(store, sequence)):
-        name, known = change.name, steps.get(change.name)
-        if change.action == begin and known is None:
-            steps[name] = HostStep(f"{task} of {name}", change.ts, change.proof, change.ts, name)
-        elif change.action in ends and name not in finished:
-            finished.add(name)
-            steps[name] = HostStep(f"{task} of {name}", change.ts, change.proof, known.since if known else None, name)
-    return sorted(steps.values(), key=lambda step: step.ts)
 
 
 def _list_storage_steps(store: Store, sequence: SequenceRecord, span: Span) -> Iterator[HostStep]:
