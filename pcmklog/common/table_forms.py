@@ -167,7 +167,7 @@ FORMS: dict[str, Form] = {
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "
         "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices dated_by_last_line "
-        "active_twice",
+        "active_twice wrong_procedures",
         reactions=Names(Keys("links unless text needs_outage fenced is_general")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),

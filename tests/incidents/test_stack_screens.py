@@ -85,7 +85,7 @@ def test_the_last_lines_of_a_killed_daemon_are_not_those_of_its_successor():
         ("cib-writer-fork-fails", "raise that limit .* cibadmin --query .* pkill -PIPE"),
         ("respawn-limit", "which user or script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
         ("agent-fork-fails", "raise that limit .* Make sure that vip .* stopped .* --cleanup"),
-        ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker must be stopped before Corosync"),
+        ("stop-refused-then-forced", "start corosync pacemaker .* must stop Pacemaker before Corosync"),
     ],
 )
 def test_the_steps_repair_and_then_start(name, steps):

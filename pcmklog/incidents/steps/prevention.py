@@ -1,8 +1,10 @@
 """Choose the one sentence that says how to keep a proven cause from recurring."""
 
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.steps.action import is_plain_start
 from pcmklog.rules.advice.plan import Plan
 
 
@@ -13,7 +15,10 @@ def list_lessons(report: IncidentReport, plan: Plan) -> list[str]:
     remedies = report.diagnosis.remedies if report.diagnosis else ()
     if lessons := [remedy.prevention for remedy in remedies if remedy.prevention and remedy.is_proven]:
         return lessons[:1]
-    if plan.actions or any(remedy.needs_no_step for remedy in remedies):
+    # A start ends the outage, but does not correct the procedure that caused it.
+    is_only_started = is_plain_start(next(iter(report.root.steps), None)) and not any(one.step for one in remedies)
+    needs_lesson = is_only_started and report.root.code in load_finding_roles()["wrong_procedures"]
+    if (plan.actions and not needs_lesson) or any(remedy.needs_no_step for remedy in remedies):
         return []  # a general lesson would add nothing to the answer for this case
     faults = (fault for fault in (report.prolonging, report.root) if fault and not is_symptom(fault))
     return [lesson for fault in faults if (lesson := find_lesson(fault, "prevent"))][:1]
