@@ -42,8 +42,8 @@ def compare(
     lost or fenced, and the steps of startups and shutdowns. Findings are matched by rule and node, regardless of their
     time.
 
-    To compare two startups or shutdowns within one bundle, use --sequence and --with. That bundle may consist of
-    several archives. Run `pcmklog sequences` to list the ids.
+    To compare two startups or shutdowns in a cluster's archives, use --sequence and --with. Run `pcmklog sequences`
+    to list their ids.
 
     Exit status: 0 if no errors were found, 1 if either side has errors, 2 if the comparison failed or either
     analysis is incomplete.

@@ -15,6 +15,7 @@ TRUTH = Truth(
         "override.conf",
         "pacemaker.service: State 'stop-sigterm' timed out",
         "systemd gave up",
+        "systemd's stop timeout for Pacemaker",
     ],
     fix_texts=["TimeoutStopSec", "override.conf", "systemctl revert pacemaker"],
     deciding_lines=["TimeoutStopSec=15", "State 'stop-sigterm' timed out"],
