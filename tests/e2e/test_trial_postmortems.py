@@ -117,7 +117,8 @@ def test_the_cluster_user_gets_the_id_of_its_files(read):
 
 
 def test_corosync_is_restarted_to_read_its_reverted_file(read):
-    assert "systemctl restart corosync pacemaker" in read("pair622", 2).partition("s|sha384|sha256|")[2]
+    copy = "scp -p /etc/corosync/corosync.conf prd7a:/etc/corosync/corosync.conf"
+    assert "systemctl restart corosync pacemaker" in read("pair622", 2).partition(copy)[2]
 
 
 def test_a_replaced_unit_explains_the_wrong_order_of_a_shutdown(read):
@@ -137,7 +138,7 @@ def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
     assert not re.search(
         "stop of cache-kv[^.]*timed out", cut_answer(text, "Cause")
     )  # the stop that timed out is the failure
-    assert text.index("back to 100 s") < text.index("why books-db")
+    assert text.index("back to 100 s") < text.index("If the action by Ansible")
 
 
 def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):

@@ -18,7 +18,7 @@ def list_lessons(report: IncidentReport, plan: Plan) -> list[str]:
     # A start ends the outage, but does not correct the procedure that caused it.
     is_only_started = is_plain_start(next(iter(report.root.steps), None)) and not any(one.step for one in remedies)
     needs_lesson = is_only_started and report.root.code in load_finding_roles()["wrong_procedures"]
-    if (plan.actions and not needs_lesson) or any(remedy.needs_no_step for remedy in remedies):
+    if not needs_lesson and (plan.actions or any(remedy.needs_no_step for remedy in remedies)):
         return []  # a general lesson would add nothing to the answer for this case
     faults = (fault for fault in (report.prolonging, report.root) if fault and not is_symptom(fault))
     return [lesson for fault in faults if (lesson := find_lesson(fault, "prevent"))][:1]
