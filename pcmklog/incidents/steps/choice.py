@@ -8,7 +8,8 @@ from pcmklog.incidents.claims.concluded import NodeUnavailable, is_divergence
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_log
-from pcmklog.incidents.failures.subjects import describe_subject
+from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.failures.subjects import BLOCKING, describe_subject
 from pcmklog.incidents.grades import is_symptom, quotes_program
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -25,7 +26,7 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.done import has_booted
-from pcmklog.incidents.steps.remedies import apply_remedy
+from pcmklog.incidents.steps.remedies import advise_clearing, apply_remedy
 from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import PRESENT_STATE, advise_without_cause, is_inquiry
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -76,6 +77,10 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
         if about not in settled and _adds_to(chosen, action, about):
             origin = (action.fault.code,) if action.fault else ()
             chosen.insert(0 if is_first else len(chosen), action._replace(origin=origin))
+    if report.diagnosis and report.grade != "cause" and not any(remedy.failure for remedy in remedies):
+        # If the service is up, a cleanup would move it back to the node on which it could not start.
+        is_first = report.root.operation in BLOCKING and not any(map(is_lasting, report.incident.outages))
+        chosen += advise_clearing(store, report.root, is_first=is_first)
     chosen += [*_list_settings_of_new_stack(chosen)]
     return [*chosen, *_list_boot_settings(store, report, [action.step for action in chosen])]
 

@@ -88,8 +88,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             fault=remedy.failure or remedy.lapse,
             origin=(*([offer.source] if offer else ()), *remedy.entries),
         )
-    if remedy.failure and (left := _find_leftover(store, finding)):
-        yield from _advise_clearing(store, finding, left, is_first=draft.clears_first)
+    if remedy.failure:
+        yield from advise_clearing(store, finding, is_first=draft.clears_first)
 
 
 def _adapt_to_failure(store: Store, report: IncidentReport, remedy: Remedy, failure: Finding, draft: _Draft) -> None:
@@ -143,7 +143,10 @@ def _starts_node(template: str) -> bool:
     return any(parse_goal(line).name in STARTS for line in GOAL.findall(template))
 
 
-def _advise_clearing(store: Store, failure: Finding, left: Location, *, is_first: bool) -> Iterator[Action]:
+def advise_clearing(store: Store, failure: Finding, *, is_first: bool) -> Iterator[Action]:
+    """Yield the removal of the constraint that a move has left, if the failure followed that move."""
+    if (left := _find_leftover(store, failure)) is None:
+        return
     entry = "clear-move-first" if is_first else "clear-move"
     if step := render_step(store, failure, get_step(entry), {"constraint": left.id, "moved": left.resource}):
         yield Action(step, restores=is_first, origin=(entry,))
