@@ -99,6 +99,11 @@ def test_a_stop_that_timed_out_is_the_first_difference_and_its_resource_does_not
     assert rows["Stop of haproxy.service"] == ["+0 s", "+0 s, while ingest was running", "+3 s"]
 
 
+def test_a_stop_that_never_ended_has_a_row_although_systemd_completed_the_shutdown():
+    (bundle,) = (SAMPLES / "lab/shutdown/unit_stop_timeout").glob("*.tar*")
+    assert read_rows(get_table(bundle))["> Stop of ledger ended"] == ["✗ not by +33 s"]
+
+
 @pytest.mark.parametrize(("began", "step"), [(0, "crmd ended"), (4, "Corosync ended")])
 def test_a_stalled_shutdown_is_blamed_on_corosync_only_if_pacemaker_had_stopped(began, step):
     times = {"stopping crmd": 0, "crmd ended": 3, "Pacemaker stopped": 4, "Corosync ended": 20}

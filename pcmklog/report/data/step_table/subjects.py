@@ -82,7 +82,9 @@ def list_failed_operations(store: Store, sequence: SequenceRecord, root: Finding
     """Return the first starts or stops that failed or hung, after the operation of an incident's `root`, if any."""
     failed = []
     for operation in map_first_operations(store, sequence).values():
-        has_hung = operation.result is None and sequence.kind == "shutdown" and sequence.outcome != "complete"
+        # A log may lack the result of a stop, so a shutdown that completed needs an incident too.
+        is_in_doubt = sequence.outcome != "complete" or root is not None
+        has_hung = operation.result is None and sequence.kind == "shutdown" and is_in_doubt
         has_failed = operation.result is not None and not operation.result.ok
         if operation.task in EXPECTED_TASKS[sequence.kind] and (has_failed or has_hung):
             failed.append(operation)
@@ -113,13 +115,15 @@ def fill_operations(column: Column, failed: Sequence[Operation], *, is_failing: 
             continue  # the resource did not run on that node, or there is no such monitor to compare with
         if request := operation.request:
             column.cells[name_operation(wanted, "began")] = Cell(request.ts, request.event)
-        column.cells[name_operation(wanted)] = cell = _describe_result(column.sequence, operation)
+        column.cells[name_operation(wanted)] = cell = _describe_result(
+            column.sequence, operation, is_failing=is_failing
+        )
         column.has_failed_operation |= cell.mark is not None
 
 
-def _describe_result(sequence: SequenceRecord, operation: Operation) -> Cell:
+def _describe_result(sequence: SequenceRecord, operation: Operation, *, is_failing: bool) -> Cell:
     result, request = operation.result, operation.request
-    if result is None and request and sequence.outcome != "complete":
+    if result is None and request and (is_failing or sequence.outcome != "complete"):
         mark = Mark(Urgency.UNFINISHED, request.ts, request.event)
         return Cell(proof=request.event, awaited_until=sequence.ended, mark=mark)
     if result is None:
