@@ -69,10 +69,13 @@ def _build_waterfall(
     if not first["steps"]:
         return None
     broken = [*_list_broken_needs(failing, needs)]
-    good = next(iter(tables.choose_comparisons(failing).good), None)
+    compared = [columns.build(good, beside=first) for good in tables.choose_comparisons(failing).good]
+    # A node may have had none of the resources in its earlier good sequence.
+    operations = {name_step(failing, resource) for resource in columns.resources}
+    alike = [good for good in compared if any(step["step"] in operations for step in good["steps"])]
     return {
         "failing": first,
-        "good": columns.build(good, beside=first) if good else None,
+        "good": next(iter(alike or compared), None),
         "broken": [*broken, *(order for order in list_broken_orders(first) if order not in broken)][:MAX_ORDERS],
         "is_first_fault": bool(broken),
     }
