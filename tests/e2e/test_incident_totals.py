@@ -33,7 +33,7 @@ IDS_OF_RELEASE_0_9 = {
     """,
     "pair9108": """
         i8=MEM404 i15=RSC803 i16=RSC802 i7=ORD103 i14=RSC803 i13=RSC802 i6=MEM404 i12=RSC803 i5=FRK202 i11=RSC803
-        i18=ORD106 i4=CFG709 i10=RSC803 i3=MEM404 i2=CFG701 i9=RSC802 i1=MEM404 i17=ORD104
+        i4=CFG709 i10=RSC803 i3=MEM404 i2=CFG701 i9=RSC802 i1=MEM404 i17=ORD104
     """,
     "pair9113": """
         i7=CFG705 i6=FRK209 i18=RSC803 i5=CFG701 i17=RSC803 i16=FRK202 i4=RSC806 i15=RSC802 i14=FRK203 i3=CFG701
@@ -57,7 +57,10 @@ IDS_OF_RELEASE_0_9 = {
         i5=ORD101 i15=RSC803 i14=RSC803 i13=RSC803 i4=SYS953 i3=CFG705 i2=CFG701 i1=ORD109 i12=RSC810 i11=RSC802
     """,
 }
-"""The incidents of each trial in order of time, each with the code of its root.  Stored notes use these IDs."""
+"""The incidents of each trial in order of time, each with the code of its root.  Stored notes use these IDs.
+
+Release 0.9 also reported i18 of pair9108, a wrong order of two daemons that the log refutes.
+"""
 DURATION = re.compile(r"(\w+) \((?:only [\w-]+, |twice, |about )*(?:(\d+) to |(up to) )?(\d+) seconds?\)")
 
 

@@ -80,10 +80,10 @@ def test_an_event_that_two_rules_find_is_reported_once_with_its_line():
 
 
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
-    sample, remark = "procedures/next-node-too-early.tar.xz", 'If a step says "one node"'
+    sample, remark = "lab/fencing/fence_device_unreachable/crm-report.tar.bz2", 'If a step says "one node"'
     assert remark in write_postmortem(sample).partition("## What to do")[2]
     assert "pcmklog" not in write_postmortem(sample)
-    (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
+    (notes := tmp_path / "notes.md").write_text("Cause: The fence device was unreachable.\nNow: Repair the device.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
 
 

@@ -289,10 +289,12 @@ Nov  2 10:15:01 n1 crmd[62]:    error: Connection to the CPG API failed: Library
 
 
 @pytest.mark.parametrize("command", ["", "systemctl stop corosync"])
-def test_what_stopped_corosync_is_asked_only_if_no_line_shows_it(tmp_path, command):
+def test_a_stop_of_corosync_gets_the_lesson_on_the_order_and_no_inquiry(tmp_path, command):
     typed = f"Nov  2 10:15:00 n1 sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/{command}\n" * bool(command)
-    steps = " ".join(first(tell_paste(tmp_path, typed + COROSYNC_STOPPED))["actions"])
-    assert ("who stopped Corosync" in steps) is not bool(command)
+    incident = first(tell_paste(tmp_path, typed + COROSYNC_STOPPED))
+    steps = " ".join([*incident["actions"], *incident["prevention"]])
+    assert "who stopped Corosync" not in steps
+    assert "stop Pacemaker before Corosync" in steps
     assert command or "Start the cluster" in steps
 
 
