@@ -50,7 +50,7 @@ ADDING_PASSES = [
     "incidents.decisions.select_decisions",
     "query.examined.write_lead_lists",
     "incidents.comparisons.compare.compare_failure",
-    "report.data.waterfall.build_waterfall",
+    "report.data.waterfall.compare_sequences",
     "report.data.assemble.answer_lines",
     "report.data.assemble.describe_work",
     "report.data.assemble.describe_other_reactions",
@@ -128,7 +128,7 @@ def test_passes_that_only_add_leave_the_cause_and_its_steps(monkeypatch):
     monkeypatch.setitem(FUNCTIONS, next(iter(FUNCTIONS)), break_down)
     report = check_views(RESTART)
     incident = report["postmortem"]["incidents"][0]
-    assert (incident["grade"], bool(incident["actions"])) == ("cause", True)
+    assert (incident["grade"], bool(incident["prevention"])) == ("cause", True)
     assert sum(note["code"] == "internal-error" for note in report["unread"]) == len(ADDING_PASSES) + 1
 
 

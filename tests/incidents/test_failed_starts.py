@@ -75,7 +75,7 @@ def fail_children(message, *names):
         (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd rejected corosync.service"),
         (fail_children("{}[{}] exited with status 127 (x)", "based", "attrd") + CRASH, "^(?!.*only root).*library"),
         (PACEMAKER + ASSERTED, "^(?!.*crashed).*failed assertion"),
-        (PACEMAKER + FAILED_STOP, "on n1 because .*ExecStop.*Shutdown of n1"),
+        (PACEMAKER + FAILED_STOP, "on n1 because .*ExecStop.*The shutdown, step by step"),
     ],
     ids=[
         "left out",

@@ -23,10 +23,18 @@ def check_screen(path, said, unsaid):
 @pytest.mark.parametrize(
     ("name", "said", "unsaid"),
     [
-        ("quick-restart", ["job2 (s4) pacemakerd started"], ["job2 joined", "✗ joined"]),
+        (
+            "quick-restart",
+            ["job2 (s4)", "pacemakerd started +1 s +0 s", "+22 s not reached"],
+            ["job2 joined", "✗ joined"],
+        ),
         ("one-of-two-booted", ["wait for filiale2"], ["lost Corosync", "Not shown to have", "stonith-enabled"]),
         ("pacemaker-disabled", ["because pacemaker was not enabled", "systemctl enable pacemaker"], []),
-        ("corosync-by-hand", ["started outside systemd"], ["Not established", "reset-failed", "pacemakerd started"]),
+        (
+            "corosync-by-hand",
+            ["started outside systemd", "> Corosync started"],
+            ["Not established", "reset-failed", "> pacemakerd"],
+        ),
         ("stop-timeout-fenced", ["TimeoutStopSec"], ["Make sure that erp-queue"]),
         ("corosync-masked", ["corosync.service had been masked", "systemctl unmask corosync"], ["no failure"]),
         ("pacemaker-masked", ["because pacemaker was masked on n2", "unmask pacemaker"], ["systemctl enable"]),
@@ -47,7 +55,7 @@ def test_a_unit_that_uses_a_mount_of_the_cluster_does_not_provide_it():
 @pytest.mark.parametrize(
     ("case", "said", "unsaid"),
     [
-        ("modern/s02b*", ["Pacemaker stopped not by then"], ["too late"]),
+        ("modern/s02b*", ["Pacemaker stopped kept running", "Corosync asked to stop ✗ +0 s, while"], ["too late"]),
         ("modern/s07b*", ["pcmk-1 went down uncleanly", "whether another node took over"], ["g-web is down"]),
         ("historic/opt3-wrong-nodename", ["clusternode entry for pcmk-2", "correct-node-name"], ["logs of pcmk-two"]),
     ],
