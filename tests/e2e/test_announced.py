@@ -84,7 +84,7 @@ def test_every_view_has_the_steps_and_only_the_json_report_counts_the_faults():
 
 
 def test_the_post_mortem_says_how_the_cause_led_to_the_outage():
-    assert "A masked unit cannot be started." in render(sample_report(MASKED), "postmortem")
+    assert "A masked unit cannot be started, so `proxy-squid` failed" in render(sample_report(MASKED), "postmortem")
 
 
 def test_the_view_of_resources_counts_the_time_without_a_primary(run):

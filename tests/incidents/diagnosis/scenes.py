@@ -46,7 +46,8 @@ def tell(folder, *lines, resources=SHOP, constraints="", files=None, unfilled=()
     steps = "\n".join(
         [*(one["fix"] or "" for one in diagnoses), *(s for one in written for s in (*one["now"], *one["fix"]))]
     )
-    assert set(re.findall(r"<([a-z][a-z ]*)>", steps)) == set(unfilled), steps
+    placeholders = re.findall(r"<([a-z][a-z ]*)>(?!.*</\1>)", steps)  # an XML element has an end tag
+    assert set(placeholders) == set(unfilled), steps
     return Told([(one["role"], one["text"]) for own in diagnoses for one in own["statements"]], steps)
 
 
