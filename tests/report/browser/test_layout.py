@@ -81,7 +81,7 @@ def test_an_incident_beyond_the_unpacked_ones_gets_the_same_view(reader):
         views.append(reader.read(".chosen .row > h3"))
         assert f"pcmk-{incident} " in reader.read(".headline")[0]
     assert views[1] == views[0]
-    assert "Cause" in views[1]
+    assert "What happened" in views[1]
     reader.open(page, scripts=False)
     assert len(reader.read(".postmortem > h2")) == count
 
