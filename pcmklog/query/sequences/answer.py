@@ -70,11 +70,11 @@ def ask_sequences(
     entries = [entry for entry in entries if is_wanted(entry["node"], entry["began"], entry["ended"])]
     tables = StepTables(done.store, done.findings, done.parts)
     records = [*rows.values(), *tables.attempts]
-    records = [one for one in records if is_wanted(one.node, format_iso(one.began), format_iso(one.ended))]
+    records = [one for one in records if is_wanted(one.node, format_iso(one.began) or "", format_iso(one.ended))]
     with use_report_zone(report):
         found = [*islice(list_overview(tables, report, records), MAX_TABLES + 1)]
-    head |= {"sequences": add_origins(done.store, entries), "has_more_tables": len(found) > MAX_TABLES}
-    return head | describe_tables(done.store, found[:MAX_TABLES])
+    listed = {"sequences": add_origins(done.store, entries), "has_more_tables": len(found) > MAX_TABLES}
+    return {**head, **listed} | describe_tables(done.store, found[:MAX_TABLES])
 
 
 def _resolve_times(done: Examined | SavedAnalysis, wanted: Wanted | None) -> tuple[str | None, str | None]:

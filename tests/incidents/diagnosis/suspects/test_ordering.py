@@ -73,7 +73,7 @@ def test_a_late_unit_is_not_blamed(tmp_path, error, late, resources):
 
 def test_a_stop_that_hangs_in_a_shutdown_blames_no_unit(tmp_path):
     lines = *shut_down(2000, "Stopped tokend.service."), *operate(2001, "stop", TIMED_OUT, lasts=20)
-    told = tell(tmp_path, *lines, unfilled=("operations",))  # the XML of the new timeout looks like a placeholder
+    told = tell(tmp_path, *lines)
     assert not mentions(told, "tokend")
     assert "resource-agents-deps.target" not in told.steps
 

@@ -57,8 +57,7 @@ def test_a_service_that_goes_on_serving_does_not_get_on_with_its_stop():
 def test_the_report_raises_the_timeout_and_never_lowers_it(tmp_path, operation, step):
     steps = (line(2000 + at, f"widgetd[700]: replayed segment {at} of 90") for at in (10, 25, 40, 55))
     lines = *operate(2000, "start", "Timed Out after 1m", lasts=60), *steps
-    tags = () if operation else ("operations",)  # the XML of the new operation looks like a placeholder
-    told = tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd", ops=operation), unfilled=tags)
+    told = tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd", ops=operation))
     progress = "widgetd on n2 was still making progress at 10:34:15: replayed segment 55 of 90"
     assert told.said("cause") == [f"the start timeout of shop, 60 s, is too short; {progress}"]
     assert step in told.steps
