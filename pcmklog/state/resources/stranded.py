@@ -119,15 +119,17 @@ def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
         if not (standby := next((one for one in recent if one.value == "yes"), None)):
             return None
         trigger, event = "standby", standby.proof
-    spares = [*_list_spares(store, node, at)]
+    # A node that was still up when the service came back was not shut down together with this one.
+    together_until = min(at + FOLLOWING_S, coalesce(rows[0].ended, inf))
+    spares = [*_list_spares(store, node, at, together_until)]
     # Without its log a Pacemaker only seems to be missing; the DC would have known of it.
     if get_value_at(group_intervals(store, "dc")[node], at) != node:
         spares = [spare for spare in spares if spare.obstacle not in FORGOTTEN]
     return Stranding(tuple(rows), trigger, event, tuple(spares))
 
 
-def _list_spares(store: Store, source: str, at: float) -> Iterator[Spare]:
-    """Yield the other nodes that were up at a time, and were not shut down together with this one."""
+def _list_spares(store: Store, source: str, at: float, together_until: float) -> Iterator[Spare]:
+    """Yield the other nodes that were up at a time, and did not begin to shut down by `together_until`."""
     for node in (row.name for row in store.table("node") if row.name != source and row.has_logs):
         corosync, pacemaker = (find_last_run(store, node, role, at) for role in (MESSAGING, MCP))
         pacemaker = pacemaker or find_last_run(store, node, "controller", at)  # pacemakerd logs little
@@ -136,13 +138,13 @@ def _list_spares(store: Store, source: str, at: float) -> Iterator[Spare]:
         if absence and at < coalesce(absence.rejoined, inf) and not (corosync and _began_after(corosync, absence.left)):
             if absence.booted is not None and absence.booted <= at - SAME_SHUTDOWN_S:
                 yield Spare(node, "no corosync")
-        elif corosync is None or coalesce(corosync.stopping, corosync.ended, inf) <= at + FOLLOWING_S:
+        elif corosync is None or coalesce(corosync.stopping, corosync.ended, inf) <= together_until:
             continue
         elif pacemaker is None or _began_after(corosync, coalesce(pacemaker.ended, inf)):
             yield Spare(node, "no pacemaker", corosync.began_event)
         elif pacemaker.how == "stopped" and coalesce(pacemaker.ended, inf) < at - SAME_SHUTDOWN_S:
             yield Spare(node, "pacemaker stopped", pacemaker.stopping_event)
-        elif coalesce(pacemaker.stopping, pacemaker.ended, inf) > at + FOLLOWING_S:
+        elif coalesce(pacemaker.stopping, pacemaker.ended, inf) > together_until:
             yield Spare(node, "unknown")
 
 
