@@ -8,7 +8,7 @@ from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry
+from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry, is_known_edit
 from pcmklog.incidents.diagnosis.error_subjects import is_beside_subject
 from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.incidents.failures.harm import Harm
@@ -186,6 +186,8 @@ def _gives_failure(change: Change, need: Need, harm: Harm) -> bool:
     """Return whether a change is known to give this failure, although no error can name what was changed."""
     if change.kind == "parameter":  # an error never repeats a password
         return bool(PASSWORD_PARAMETER.fullmatch(change.detail)) and any(map(FAILED_LOGIN.search, harm.errors))
+    if change.kind == "written":
+        return any(is_known_edit(f"{change.old} {change.new}", error) for error in harm.errors)
     if harm.reason is not None:  # the error gives another reason
         return False
     if change.kind in ("removed", "moved"):  # a program that cannot create its log file cannot log that error either

@@ -31,6 +31,8 @@ AGENT = compile_lazily(
 CONTROLLED_UNIT = compile_lazily(r"(?:Start(?:ing|ed)|Failed to start) .{0,200}?Cluster Controlled ([\w@:.\\-]*\w)")
 """Pacemaker gives this description to the units that it starts (lib/services/systemd.c)."""
 FILE_SYSTEM_DRIVER = compile_lazily(r"(?i)(?:\[[ \d.]+\] )?(?:gfs2:|ocfs2:|XFS \(|EXT[34]-fs )")
+FAILED_LAUNCH = "Unable to execute "
+"""The fencer continues with the agent's name, an underscore and the action (lib/services/services_linux.c)."""
 PROCESS_EXITED = compile_lazily(r"(?i)\b(?:main|control) process exited")
 
 
@@ -150,7 +152,7 @@ class TieFinder:
 
     def _is_named(self, line: LogLine) -> bool:
         """Return whether a line names the resource or a parameter; a supervisor's may name the program instead."""
-        if self._names.search(line.message):
+        if self._names.search(line.message) or line.message.startswith(f"{FAILED_LAUNCH}{self._subject.agent_name}_"):
             return True
         if not (is_kind(line.program, "supervisors") or line.program.startswith("(")):  # systemd's child before exec
             return False

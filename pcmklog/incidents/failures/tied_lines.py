@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.line_ties import (
     AGENT,
+    FAILED_LAUNCH,
     Tie,
     TieFinder,
     find_boot_end,
@@ -40,6 +41,7 @@ KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
 ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
+PASSED_ON = {"executor": "DBus request for ", "fencer": FAILED_LAUNCH}
 FATAL = re.compile(r"(?i)\W?(?:fatal|panic)\b")
 RECORD_START = re.compile(r"\[?\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d[\d.,]*[]|]? ")
 VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
@@ -165,9 +167,9 @@ def _split_output(line: LogLine) -> list[LogLine]:
 
 
 def _passes_on_reason(line: LogLine) -> bool:
-    """Return whether the executor tells why systemd refused a request."""
-    is_refusal = line.message.startswith("DBus request for ") and daemons.get_role(line.program) == "executor"
-    return is_refusal and classify_reason(line.message) is not None
+    """Return whether the executor says why systemd refused a request, or the fencer why it could not run an agent."""
+    beginning = PASSED_ON.get(daemons.get_role(line.program))
+    return beginning is not None and line.message.startswith(beginning) and classify_reason(line.message) is not None
 
 
 def _read_range(store: Store, subject: Subject) -> list[LogLine]:

@@ -56,6 +56,7 @@ class CauseEntry(NamedTuple):
     within_s: float | None = None
 
     # How a change on a host acts.
+    edited: str = ""
     parts: Sequence[str] = ()
     hits: Sequence[str] = ()
     breaks: Sequence[str] = ()

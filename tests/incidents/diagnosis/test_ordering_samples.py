@@ -10,6 +10,7 @@ pytestmark = pytest.mark.slow
 SAMPLES = ROOT / "sample_logs/ordering"
 FAULTS = {
     "late-database": ("cause", "mariadb.service", "resource-agents-deps.target.d"),
+    "late-address": ("cause", "cluster-link.service", "corosync.service.d"),
     "mount-gone": ("cause", "srv-spool.mount", "resource-agents-deps.target.d"),
 }
 
@@ -24,15 +25,9 @@ def test_the_only_incident_names_the_unit_and_its_drop_in(name):
     assert f"/etc/systemd/system/{folder}/{unit}.conf" in incident["diagnosis"]["fix"]
 
 
-@pytest.mark.parametrize(("name", "unit"), [("late-address", "cluster-link"), ("stop-hangs", "haproxy")])
-def test_the_order_of_events_alone_blames_no_unit(name, unit):
-    (incident,) = sample_report(SAMPLES / f"{name}.tar.xz")["incidents"]
-    assert not any(unit in statement["text"] for statement in incident["diagnosis"]["statements"])
-
-
-def test_a_unit_that_finished_after_a_failed_start_at_boot_is_shown_although_its_beginning_was_not_logged():
-    (incident,) = sample_report(SAMPLES / "late-address.tar.xz")["postmortem"]["incidents"]
-    assert "cluster-link.service" in str(incident["narrative"]["comparisons"]["differences"])
+def test_the_order_of_events_alone_blames_no_unit():
+    (incident,) = sample_report(SAMPLES / "stop-hangs.tar.xz")["incidents"]
+    assert not any("haproxy" in statement["text"] for statement in incident["diagnosis"]["statements"])
 
 
 @pytest.mark.parametrize("name", ["healthy-by-luck", "healthy-common-reboots"])

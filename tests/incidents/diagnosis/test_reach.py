@@ -68,3 +68,47 @@ def test_a_flush_of_addresses_is_no_restart_of_the_network(command, kind):
     harm = replace(fail("", has_spoken=False), kind="run", needs=(Need("carrier", "eth0"),))
     hits = filter(None, (find_hit(change, harm) for change in run(500, command)))
     assert [(hit.change.kind, hit.strength.name) for hit in hits] == [(kind, "FITS")]
+
+
+DIGEST = "Digest does not match. Check crypto key and configuration."
+FORBIDDEN = "AH01630: client denied by server configuration: /var/www/html/server-status"
+
+
+@pytest.mark.parametrize(
+    ("substitution", "error", "role"),
+    [
+        ("s/sha256/sha384/", DIGEST, "cause"),
+        ("s/aes256/none/", DIGEST, "cause"),
+        ("s/3000/5000/", DIGEST, "candidate"),
+        ("s/sha256/sha384/", "gave up", "candidate"),
+        ("'s/Require local/Require ip 192.0.2.9/'", FORBIDDEN, "cause"),
+        ("'s/Timeout 300/Timeout 60/'", FORBIDDEN, "candidate"),
+    ],
+)
+def test_an_edit_is_the_cause_only_if_the_edited_setting_is_known_to_give_the_error(substitution, error, role):
+    assert judge(fail(error), run(500, f"sed -i {substitution} /etc/shop/shop.conf")) == [role]
+
+
+@pytest.mark.parametrize(
+    ("error", "role"),
+    [
+        ("shop: error while loading shared libraries: libssl.so.3: failed to map segment from shared object", "cause"),
+        ("shop: error while loading shared libraries: libssl.so.3: invalid ELF header", "candidate"),
+    ],
+)
+def test_a_drop_in_explains_a_library_that_could_not_be_mapped(error, role):
+    assert judge(fail(error), run(500, "cp /root/a.conf /etc/systemd/system/shop.service.d/a.conf")) == [role]
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        "shop.service - Shop skipped, unmet condition check ConditionFileIsExecutable=/usr/sbin/shop",
+        "Shop was skipped because of an unmet condition check (ConditionFileIsExecutable=/usr/sbin/shop).",
+        "Shop was skipped because of a failed condition check (ConditionFileIsExecutable=/usr/sbin/shop).",
+    ],
+)
+def test_an_unmet_condition_of_the_unit_confirms_that_its_program_was_closed(error):
+    harm = fail(error, needs=[Need("program", "/usr/sbin/shop")])
+    assert judge(harm, run(500, "chmod 600 /usr/sbin/shop")) == ["cause"]
+    assert judge(harm, run(500, "chmod 600 /usr/sbin/other")) == ["not needed"]

@@ -157,6 +157,12 @@ def contradicts(entry: CauseEntry, error: str) -> bool:
     return reason is not None and reason.name in entry.unless_reasons
 
 
+def is_known_edit(text: str, error: str) -> bool:
+    """Return whether an edit with this old or new text is known to give an error."""
+    edits = (entry for entry in load_catalogue().values() if entry.edited)
+    return any(re.search(entry.edited, text) and explains(entry, error) for entry in edits)
+
+
 def get_entry(name: str) -> CauseEntry:
     """Return an entry, which is empty if there is none."""
     return USER_CAUSES.get(name) or load_catalogue().get(name, NO_ENTRY)

@@ -94,6 +94,8 @@ def list_used_things(failure: Failure, errors: Iterable[str]) -> list[UsedThing]
     elif failure.unit and failure.node:
         things += list_daemon_things(failure.store, failure.unit, failure.node)
     things += _list_addresses_of_hosts(failure.store, failure.node, things)
+    if failure.unit == "corosync" and failure.node:
+        things = [*_list_addresses_of_link_names(failure.store, failure.node, things), *things]
     things += _list_link_targets(failure, things)
     return [*{(thing.kind, thing.value): thing for thing in reversed(things)}.values()][::-1]
 
@@ -192,3 +194,13 @@ def _list_addresses_of_hosts(store: Store, node: str | None, things: Iterable[Us
         for entry in entries
         if entry.name in hosts
     ]
+
+
+def _list_addresses_of_link_names(store: Store, node: str, things: Iterable[UsedThing]) -> Iterator[UsedThing]:
+    """Yield the addresses that Corosync used in other runs for the links whose names it could not resolve."""
+    unresolved = {thing.value for thing in things if thing.kind == "host" and thing.is_in_error}
+    entries = (entry for file in read_files(store, "corosync.conf") for entry in list_nodes(file) if entry.name == node)
+    links = {link for entry in entries for link, name in enumerate(entry.addresses) if name in unresolved}
+    for bound in list_bound_addresses(store, node):
+        if (bound.link or 0) in links:  # only knet logs the number, and the other transports have one link
+            yield UsedThing("address", bound.address, is_in_error=True, proofs=(bound.proof,))
