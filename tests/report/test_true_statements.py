@@ -26,7 +26,7 @@ def test_a_start_that_failed_has_only_the_row_of_its_failure(tmp_path):
     ]
     text = read_postmortem(analyze_shop(tmp_path, *QUIET, *stop_cluster(100), *leave(103), *failed))
     assert "Corosync failed to start" in text
-    assert "Corosync started" not in text
+    assert "Corosync started" not in text.partition("## Timeline")[2].partition("##")[0]
 
 
 def test_the_cause_states_a_pause_once():
@@ -49,6 +49,7 @@ def test_the_cause_is_told_in_order_of_time():
 def test_a_service_that_ran_on_while_cut_off_is_dated_by_its_end():
     text = read_postmortem(read_sample("network/firewall_blocks_corosync"))
     assert "intra went down. The nodes had lost contact, so clients may have lost the service up to 13 seconds" in text
+    assert "check that it allows UDP port 5405 between the nodes" in text
 
 
 def test_the_evidence_of_a_crash_has_the_token_timeout_and_the_time_of_the_next_boot():

@@ -125,8 +125,9 @@ def _list_sudden_ends(case: IncidentContext, finding: Finding) -> list[Entry]:
 
 def _is_last_line(case: IncidentContext, end: Entry, line: Evidence) -> bool:
     """Return whether a line is the ordinary message with which the log of a lost node ends."""
-    ordinary_lines = (case.report.read_line(proof) for proof in end.proofs if isinstance(proof, Line))
-    return line.node == end.node and line in ordinary_lines
+    citing = [proof for proof in end.proofs if case.report.read_line(proof) == line]
+    # A journal can end with the mark of the next boot. That line is also an event, and so it is a witness.
+    return line.node == end.node and all(isinstance(proof, Line) for proof in citing)
 
 
 def _read_entry_lines(case: IncidentContext, entries: Iterable[Entry]) -> Iterator[_Proof]:

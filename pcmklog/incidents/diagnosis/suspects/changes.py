@@ -10,7 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands, ParameterChanged, RuledOut, conclude
 from pcmklog.incidents.claims.observed import observe
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_phrase, get_entry, get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
@@ -32,7 +32,7 @@ from pcmklog.state.host.filters.rules import DROPS, Edit
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.store import Store
-from pcmklog.words import listing, natural
+from pcmklog.words import clock, listing, natural
 
 MAX_COMMANDS = 3
 MAX_RULED_OUT = 8
@@ -57,7 +57,7 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
     for own in [causes] if causes else ([one] for one in verdicts if one.role):
         from pcmklog.incidents.diagnosis.undo.changes import advise_change  # noqa: PLC0415 - seldom needed
 
-        remedies = advise_change(case, harm, causes, failure) if causes else ()
+        remedies = advise_change(case, harm, causes, failure) if causes else _ask_for_rules(store, own[0])
         claims, fits = (*_list_claims(store, harm, own),), own[0].ties.fits
         entry = get_entry(own[0].change.kind)
         role: Role = "trigger" if entry.is_sudden else "before"
@@ -158,13 +158,28 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
     return replace(state, cut_off=(*addresses,), spares_clients=clients.spares_clients(change))
 
 
+def _read_rules(store: Store, change: Change) -> list[str]:
+    """Return the lines of the collected file of firewall rules that a change loaded."""
+    paths = (change.target, f"/etc/{change.target}.conf", f"/etc/sysconfig/{change.target}.conf")
+    return [line.text for lines in read_etc_files(store, change.node, paths.__contains__).values() for line in lines]
+
+
 def _shows_block(store: Store, hit: Hit) -> bool:
     """Return whether the collected file that a change loaded drops packets, and makes no exception for the port."""
-    change, name = hit.change, hit.need.name.rpartition("/")[2]
-    paths = (change.target, f"/etc/{change.target}.conf", f"/etc/sysconfig/{change.target}.conf")
-    rules = [line.text for lines in read_etc_files(store, change.node, paths.__contains__).values() for line in lines]
+    rules, name = _read_rules(store, hit.change), hit.need.name.rpartition("/")[2]
     naming = [rule for rule in rules if name and names_any(rule, [name])]
     return any(map(DROPS.search, naming or rules))
+
+
+def _ask_for_rules(store: Store, candidate: Verdict) -> Iterator[Remedy]:
+    """Yield the request for firewall rules that were loaded just before a link failed, unless the bundle has them."""
+    change, hit = candidate.change, candidate.hit
+    if hit is None or Edit("load") not in change.edits or not candidate.ties.followed or _read_rules(store, change):
+        return
+    protocol, _, port = hit.need.name.partition("/")
+    if port:
+        values = {"node": change.node or "", "time": clock(change.ts), "traffic": f"{protocol.upper()} port {port}"}
+        yield make_remedy("collect-loaded-rules", "network", values)
 
 
 def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:
