@@ -59,7 +59,11 @@ def prepare(done, edit=None):
 
 @pytest.fixture(scope="module")
 def one():
-    return prepare(examine_once(ARBITER))
+    return prepare(examine_once(ARBITER), add_risk)
+
+
+def add_risk(incident):
+    incident["narrative"]["risks"] = [[{"kind": "text", "text": "The quorum device has no spare."}]]
 
 
 @pytest.fixture(scope="module")
@@ -161,9 +165,10 @@ def test_what_is_replaced_is_in_no_plain_key(one):
 @pytest.mark.parametrize(
     ("label", "part"),
     [
-        ("Cause", "**Cause:"), ("Impact", "**Impact:"), ("Final state", "**State at"), ("Still at risk", "**Still at"),
+        ("Cause", "**What happened:"), ("Impact", "**Impact:"), ("Final state", "**State at"),
+        ("Still at risk", "**Still at"),
         ("Timeline", "## Timeline"), ("Evidence", "## Evidence"), ("Now: none\nPrevent", "## What to do"),
-        ("Open questions", "## Not established"), ("Summary", " because "),
+        ("Open questions", "## Not established"), ("Summary", " after "),
     ],
 )  # fmt: skip
 def test_the_value_none_removes_a_part(one, label, part):
@@ -322,7 +327,7 @@ def test_a_setting_can_be_cited_by_the_first_line_of_its_section(one, citation, 
 def test_a_hidden_entry_takes_only_its_own_sentence_and_line(one):
     before, after = write(one("Author: Dana")), write(one("Hide entry: cache-a/journal.log:411"))
     assert all(words in before and words not in after for words in ("14:28:55", "journal.log:411", "non-primary"))
-    assert all(words in after for words in ("**Cause:**", "14:28:18", "Connect timeout"))
+    assert all(words in after for words in ("**What happened:**", "14:28:18", "Connect timeout"))
 
 
 def test_the_timeline_of_a_healthy_bundle_can_be_edited(healthy):
