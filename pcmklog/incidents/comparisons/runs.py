@@ -19,7 +19,7 @@ from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.actions.packages import read_versions
 from pcmklog.state.host.boots.starting_units import StartingUnit, list_starting_units
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange
+from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
@@ -131,5 +131,5 @@ def select_starting_units(store: Store, failed: Failed, own_names: Sequence[str]
 
 def _is_own(step: UnitChange, own_names: Sequence[str]) -> bool:
     """Return whether a unit belongs to the operating system, to the cluster, or to the resource itself."""
-    is_of_cluster = CONTROLLED.search(step.description) is not None
+    is_of_cluster = step.is_controlled
     return step.is_base_system or is_of_cluster or step.name.removesuffix(".service") in own_names

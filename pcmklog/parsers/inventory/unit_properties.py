@@ -1,4 +1,4 @@
-"""The properties that order and bind systemd's units: from unit files, `systemctl show` and `systemd-analyze dump`.
+"""The names of systemd's units, and the properties that describe, order and bind them, from unit files and listings.
 
     [Unit]                    Id=db.service                -> Unit db.service:
     After=a.service b.mount   After=a.service b.mount          After: a.service (origin-file)
@@ -6,14 +6,22 @@
 Source: systemd.syntax(7), systemd.unit(5) and the dump of systemd 252; its shell_maybe_quote for the lists of `show`.
 """
 
+import re
 from collections.abc import Iterator
 from itertools import groupby
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.inventory.network import Lines
 
 NAMES = ("After", "Before", "Wants", "Requires", "BindsTo", "PartOf", "Description", "ActiveState")
 DUMPED_NAMES = {name: name for name in NAMES} | {"Unit Active State": "ActiveState"}
+UNIT_NAME = compile_lazily(r"\S+\.(?:service|socket|timer|path|mount|automount|swap|scope|slice|target|device)")
+LISTED = compile_lazily(
+    r"(?:\S | {0,2})(?P<unit>[\w@:.\\-]+\.(?:service|mount|timer|path))"
+    r"(?: - | +loaded +[a-z]+ +[a-z-]+ +(?:(?:start|stop|restart|reload) +)?)(?P<description>\S.*)"
+)
+"""The heading of a unit in `systemctl status`, or its row in `systemctl list-units`, which may have a pending job."""
 
 
 class UnitProperty(NamedTuple):
@@ -61,3 +69,43 @@ def parse_dumped_units(lines: Lines) -> Iterator[UnitProperty]:
             unit = label.split()[-1].removesuffix(":")
         elif unit and (name := DUMPED_NAMES.get(label)):
             yield UnitProperty(unit, name, value if name == "Description" else value.partition(" ")[0])
+
+
+def parse_listed_units(lines: Lines) -> Iterator[UnitProperty]:
+    """Yield the descriptions in the output of `systemctl list-units` or `systemctl status`."""
+    for _, text in lines:
+        found = LISTED.match(text)
+        if found and "..." not in found["unit"]:  # systemctl shortens a long name
+            yield UnitProperty(found["unit"], "Description", found["description"].rstrip())
+
+
+def name_template(unit: str) -> str:
+    """Return the template of an instance, or the unit itself if it has none."""
+    prefix, is_instance, rest = unit.partition("@")
+    return f"{prefix}@.{rest.rpartition('.')[2]}" if is_instance else unit
+
+
+def name_mount(path: str) -> str:
+    """Return the name of the unit that mounts a directory."""
+    escaped = re.sub(rb"^\.|[^\w:./]", lambda sign: b"\\x%02x" % sign[0][0], path.strip("/").encode(errors="replace"))
+    return f"{escaped.decode().replace('/', '-') or '-'}.mount"
+
+
+def unescape_name(name: str) -> str:
+    """Return the text or relative path that a part of a unit's name stands for."""
+    escaped = name.replace("-", "/").encode(errors="replace")
+    return re.sub(rb"\\x([0-9a-f]{2})", lambda code: bytes([int(code[1], 16)]), escaped).decode(errors="replace")
+
+
+def expand_specifiers(value: str, unit: str) -> str:
+    """Replace the specifiers that depend only on the name of a unit.
+
+    >>> expand_specifiers("%p of %f (%i), 100%% on %H", "check@srv-a.service")
+    'check of /srv/a (srv-a), 100% on %H'
+    """
+    stem = unit.rpartition(".")[0]
+    prefix, _, instance = stem.partition("@")
+    parts = {"i": instance, "p": prefix, "j": prefix.rpartition("-")[2]}
+    parts |= {letter.upper(): unescape_name(part) for letter, part in parts.items()}
+    parts |= {"n": unit, "N": stem, "f": f"/{unescape_name(instance or prefix).lstrip('/')}", "%": "%"}
+    return re.sub(r"%(.)", lambda found: parts.get(found[1], found[0]), value)

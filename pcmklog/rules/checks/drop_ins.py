@@ -6,9 +6,8 @@ from pcmklog.store import Store
 
 
 def is_ordered(store: Store, node: str, name: str, daemon: str = PACEMAKER) -> bool:
-    """Return whether a daemon waits for a unit, given by its name or its description."""
-    order = get_unit_order(store, node)
-    return order.enforces(order.find_name(name) or name, daemon)
+    """Return whether a daemon waits for a unit."""
+    return get_unit_order(store, node).enforces(name, daemon)
 
 
 def avoid_cycle(store: Store, trap: Trap, node: str, name: str, daemon: str = PACEMAKER) -> Trap:

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Resource
+from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.missed_orders import list_missed_orders
 from pcmklog.rules.checks.orders import list_named_things
@@ -18,8 +19,7 @@ from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.checks.start_programs import find_start_programs
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
 from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
-from pcmklog.state.host.boots.unit_jobs import name_mount
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
 from pcmklog.state.placement.needs import list_provided
 from pcmklog.state.resources.outside.units import map_units
@@ -95,7 +95,7 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
     stops = (find_host_shutdown(store, node, one.ts) for one in reversed(pacemaker) if one.action == "stopping")
     shutdown = next(filter(None, stops), None)
     managed = {unit for own in units.values() for unit in own}
-    others = [one for one in changes if one.unit not in managed and not CONTROLLED.match(one.description)]
+    others = [one for one in changes if one.unit not in managed and not one.is_controlled]
     spans = (boot.began, boot.ended) if boot else None, (shutdown.began - SLACK_S, shutdown.until) if shutdown else None
     races = {name: _find_race_of(name, others, pacemaker, spans) for name in {name for _, _, name in ties}}
     for resource, parameter, name in ties:
@@ -111,7 +111,7 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
 
 def _is_settled(store: Store, step: UnitChange, program: str) -> bool:
     """Return whether Pacemaker now waits for a unit; one that the log only describes may be named like its program."""
-    return any(is_ordered(store, step.node, name) for name in (step.name, step.unit or f"{program}.service"))
+    return is_ordered(store, step.node, step.unit or f"{program}.service")
 
 
 def _find_race_of(
@@ -120,7 +120,7 @@ def _find_race_of(
     """Return the race of a program or a mount point.  A short lead is none for a mount: most precede all services."""
     if name.startswith("/"):
         unit = name_mount(name)
-        own = [one._replace(unit=unit) for one in changes if one.name in (unit, name)]
+        own = [one for one in changes if one.unit == unit]
         return find_race(own, pacemaker, *spans, close_s=-1)
     return find_race([one for one in changes if _runs_program(one, name) and not one.is_base_system], pacemaker, *spans)
 

@@ -3,11 +3,12 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap
 from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
-from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
+from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store

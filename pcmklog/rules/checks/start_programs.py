@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange
+from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store
 
@@ -21,7 +21,7 @@ def find_start_programs(store: Store, changes: Sequence[UnitChange], units: Coll
 
 def _list_starts(changes: Sequence[UnitChange], units: Collection[str]) -> Iterator[tuple[str, float, float]]:
     """Yield node, begin and end of each start by the cluster that succeeded."""
-    own = [one for one in changes if one.unit in units and CONTROLLED.match(one.description)]
+    own = [one for one in changes if one.unit in units and one.is_controlled]
     for first, second in pairwise(own):
         if (first.action, second.action) == ("starting", "started"):
             yield first.node, first.ts, second.ts

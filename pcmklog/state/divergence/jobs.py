@@ -11,9 +11,10 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.model import Event
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
-from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
+from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders

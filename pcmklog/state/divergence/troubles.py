@@ -7,11 +7,11 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.state.divergence.exits import ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
 from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit, list_invalid_units
 from pcmklog.state.divergence.missed_starts import REBOOT_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S, Attempt, map_attempts
 from pcmklog.state.sequences.good_runs import index_daemon_ends, list_good_sequences

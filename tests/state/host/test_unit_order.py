@@ -41,7 +41,7 @@ def test_the_listings_of_systemd_give_the_order():
     shown = 'After=x.target "a\\\\x2db.mount"\nDescription=Stock\nId=db.service\n\nId=y.service\nAfter=dlm.service'
     dumped = "-> Unit a\\x2db.mount:\n\tAfter: pacemaker.service (origin-file)\n\tRemainAfterExit: no"
     order = UnitOrder([*parse_shown_units(number(shown)), *parse_dumped_units(number(dumped))])
-    assert order.find_chain(order.find_name("Stock"), [PACEMAKER]) == ("db.service", "a\\x2db.mount", PACEMAKER)
+    assert order.find_chain("db.service", [PACEMAKER]) == ("db.service", "a\\x2db.mount", PACEMAKER)
 
 
 @pytest.mark.parametrize(("state", "is_enforced"), [("active", True), ("inactive", False)])

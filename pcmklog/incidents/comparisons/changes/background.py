@@ -20,7 +20,7 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.actions.activities import read_activities, read_administration
 from pcmklog.state.host.actions.job_effects import list_unit_commands
 from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_last_unit_changes, read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_last_unit_changes, read_unit_changes
 from pcmklog.state.host.changes.gather import read_host_changes, read_sessions
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.store import Store
@@ -151,7 +151,7 @@ def _list_left_stopped(store: Store, focus: Focus, relations: Relations) -> Iter
     last = read_last_unit_changes(store, focus.onset)
     starts = {node: step.ts for (node, name), step in last.items() if step.action == "started" and "acemaker" in name}
     for (node, name), step in last.items():
-        is_own = name.removesuffix(".service") in managed or CONTROLLED.search(step.description)
+        is_own = name.removesuffix(".service") in managed or step.is_controlled
         if step.action == "stopped" and step.ts < starts.get(node, -inf) and not (is_own or step.is_base_system):
             yield _make_unit_candidate(step, UnitsChanged((name,), "left stopped"))._replace(weight=USUAL)
 

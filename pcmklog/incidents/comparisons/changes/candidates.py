@@ -30,7 +30,7 @@ from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.actions.job_effects import list_job_lines, list_last_runs, list_unit_commands
 from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.boots.unit_jobs import find_phase
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
 from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.collected.written_files import list_written_files
@@ -309,7 +309,7 @@ def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
 
 
 def _is_orderly(store: Store, step: UnitChange) -> bool:
-    is_managed = CONTROLLED.search(step.description) is not None
+    is_managed = step.is_controlled
     return is_managed or bool(find_occasion(store, step.node, step.ts) or find_phase(store, step.node, step.ts))
 
 

@@ -19,8 +19,9 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.model import Line
+from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.boots.unit_jobs import name_mount, select_jobs
+from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind

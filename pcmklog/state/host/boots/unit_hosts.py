@@ -13,8 +13,7 @@ def list_unit_hosts(store: Store, unit: str) -> set[str]:
     """Return the nodes on which a unit is enabled or, without a list that has the unit, is known to have run."""
     names = {unit, f"{unit}.service", unit.removesuffix(".service")}
     changes = read_last_unit_changes(store, inf).values()
-    descriptions = {change.description for change in changes if change.unit in names and change.description}
-    hosts = {change.node for change in changes if change.name in names or change.name in descriptions}
+    hosts = {change.node for change in changes if change.name in names}
     hosts |= _list_process_hosts(store, unit.removesuffix(".service"))
     for node, states in map_unit_states(store).items():
         listed = [states[name].is_enabled for name in names if name in states]

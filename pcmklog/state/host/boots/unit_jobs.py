@@ -1,13 +1,10 @@
-"""When systemd had each unit ready in a boot, or gone in a shutdown.
+"""When systemd had each unit ready in a boot, or gone in a shutdown."""
 
-Source: systemd.mount(5) and systemd.unit(5), "String escaping for inclusion in unit names".
-"""
-
-import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.parsers.inventory.unit_properties import unescape_name
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
@@ -15,7 +12,6 @@ from pcmklog.store import Store
 
 LONGEST_BOOT_S = 1800.0
 NEAR_S = 600.0  # from a time in a boot to the units that are compared with it; a boot may hang for hours
-SAME_JOB_S = 0.1  # from the line that names a unit to the one that describes it
 
 
 class Phase(NamedTuple):
@@ -31,23 +27,23 @@ class Phase(NamedTuple):
 class UnitJob(NamedTuple):
     """The start or stop of a service or mount; `done` is infinite if its end is not logged.
 
-    `key` is what systemd calls the unit in its lines.  `step` is the line at which it was ready, or began to go, with
-    all that is known of its names.
+    `step` is the line at which the unit was ready, or began to stop.
     """
 
-    key: str
     step: UnitChange
     began: float
     done: float
 
     @property
+    def key(self) -> str:
+        """The name of the unit, or else its description."""
+        return self.step.name
+
+    @property
     def mount_point(self) -> str:
         """The folder of a mount; empty for a service."""
         name = self.step.unit.removesuffix(".mount")
-        if name == self.step.unit:
-            return ""
-        escaped = f"/{name.strip('-').replace('-', '/')}".encode()
-        return re.sub(rb"\\x([0-9a-f]{2})", lambda code: bytes([int(code[1], 16)]), escaped).decode(errors="replace")
+        return "" if name == self.step.unit else f"/{unescape_name(name.strip('-'))}"
 
 
 def find_phase(store: Store, node: str, ts: float) -> Phase | None:
@@ -72,31 +68,13 @@ def select_jobs(changes: Sequence[UnitChange], kind: str) -> list[UnitJob]:
     """Return the first job of each service and mount; in a boot only of those that came up."""
     begin, *ends = ("starting", "started", "finished") if kind == "boot" else ("stopping", "stopped")
     jobs: dict[str, UnitJob] = {}
-    for logged, step in zip(changes, _add_names(changes), strict=True):
+    for step in changes:
         if step.action != begin and step.action not in ends:
             continue
-        job = UnitJob(logged.name, step, step.ts, inf if step.action == begin else step.ts)
+        job = UnitJob(step, step.ts, inf if step.action == begin else step.ts)
         first = jobs.setdefault(job.key, job)
         if first.done == inf and job.done < inf:
-            cited = step if kind == "boot" else first.step._replace(unit=step.unit)
+            cited = step if kind == "boot" else first.step
             jobs[job.key] = job._replace(step=cited, began=first.began)
     wanted = (one for one in jobs.values() if not one.step.unit or one.step.unit.endswith((".service", ".mount")))
     return [one for one in wanted if kind != "boot" or one.done < inf]
-
-
-def _add_names(changes: Sequence[UnitChange]) -> Iterator[UnitChange]:
-    """Yield the steps; a systemd that logs descriptions names a unit in the line before the end of its job."""
-    for before, one in zip([None, *changes], changes, strict=False):
-        is_named = before and before.action == "deactivated" and one.ts - before.ts <= SAME_JOB_S
-        if not one.unit and one.description.startswith("/"):
-            yield one._replace(unit=name_mount(one.description))
-        elif not one.unit and before and is_named and one.action in ("stopped", "finished"):
-            yield one._replace(unit=before.unit)
-        else:
-            yield one
-
-
-def name_mount(path: str) -> str:
-    """Return the name of the unit that mounts a folder."""
-    escaped = re.sub(rb"^\.|[^\w:./]", lambda sign: b"\\x%02x" % sign[0][0], path.strip("/").encode(errors="replace"))
-    return f"{escaped.decode().replace('/', '-') or '-'}.mount"

@@ -13,11 +13,13 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.inventory.unit_properties import (
     UnitProperty,
+    name_mount,
+    name_template,
     parse_dumped_units,
+    parse_listed_units,
     parse_shown_units,
     parse_unit_file,
 )
-from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.store import Row, Store, once
 
@@ -34,6 +36,7 @@ PACKAGED_ORDER = {
 LISTINGS = (
     (CommandOutput.named("systemctl show"), parse_shown_units),
     (CommandOutput.named("systemd-analyze dump"), parse_dumped_units),
+    (CommandOutput.named("systemctl(?: [a-z]+)*? (?:list-units|status)"), parse_listed_units),
 )
 UNIT_FILE = compile_lazily(
     r"(?:^|[/!])(?:(?P<top>etc|run)/)?systemd/(?:system|generator(?:\.early|\.late)?)/"
@@ -49,7 +52,6 @@ class UnitOrder:
 
     def __init__(self, properties: Iterable[UnitProperty] = ()) -> None:
         self._earlier: dict[str, list[str]] = defaultdict(list)
-        self._described: dict[str, set[str]] = defaultdict(set)
         self._dependencies: dict[str, set[tuple[str, str]]] = defaultdict(set)
         self._started = {COROSYNC, PACEMAKER, AGENT_NEEDS}
         for unit, others in PACKAGED_ORDER.items():
@@ -58,11 +60,9 @@ class UnitOrder:
             self._add(*found)
 
     def _add(self, unit: str, name: str, value: str) -> None:
-        if name == "Description":
-            self._described[value].add(unit)
-        elif name == "ActiveState":
+        if name == "ActiveState":
             self._started |= {unit} if value == "active" else set()
-        else:
+        elif name != "Description":
             for other in value.split():
                 self._dependencies[unit].add((name, other))
                 if name in ("BindsTo", "PartOf"):
@@ -71,11 +71,6 @@ class UnitOrder:
                     self._earlier[other].append(unit)
                 elif name == "After" or (unit.endswith(".target") and other in (COROSYNC, PACEMAKER)):
                     self._earlier[unit].append(other)
-
-    def find_name(self, description: str) -> str:
-        """Return the only unit that has a description, or an empty text."""
-        units = self._described.get(description, ())
-        return next(iter(units)) if len(units) == 1 else ""
 
     def get_earlier(self, unit: str) -> Collection[str]:
         """Return the units after which a unit is ordered directly."""
@@ -100,7 +95,7 @@ class UnitOrder:
                     chain.append(parents[chain[-1]])
                 return tuple(reversed(chain))
             if unit in self._started or not only_started:
-                earlier = (other for name in _list_names(unit) for other in self._earlier.get(name, ()))
+                earlier = (other for name in (unit, name_template(unit)) for other in self._earlier.get(name, ()))
                 new = {other: unit for other in earlier if other not in parents}
                 parents |= new
                 waiting += new
@@ -108,7 +103,7 @@ class UnitOrder:
 
     def enforces(self, unit: str, daemon: str) -> bool:
         """Return whether a daemon waits for a unit.  An order through a unit that is not started has no effect."""
-        waits = self.find_chain(daemon, _list_names(unit), only_started=True)
+        waits = self.find_chain(daemon, (unit, name_template(unit)), only_started=True)
         return bool(waits) and not self.find_chain(unit, [daemon])
 
 
@@ -130,23 +125,16 @@ def get_unit_order(store: Store, node: str) -> UnitOrder:
     return orders.get(node) or orders[None]
 
 
-def find_opposite_order(store: Store, node: str, name: str, daemon: str) -> OppositeOrder | None:
-    """Return why a drop-in that lets a daemon wait for a unit, given by name or description, would close a cycle.
+def find_opposite_order(store: Store, node: str, unit: str, daemon: str) -> OppositeOrder | None:
+    """Return why a drop-in that lets a daemon wait for a unit would close a cycle.
 
     All nodes get the drop-in, so the others are searched too.
     """
     goals = (PACEMAKER, AGENT_NEEDS) if daemon == PACEMAKER else (daemon,)
     for place in (node, *filter(None, _map_orders(store))):
-        order = get_unit_order(store, place)
-        if len(chain := order.find_chain(order.find_name(name) or name, goals)) > 1:
+        if len(chain := get_unit_order(store, place).find_chain(unit, goals)) > 1:
             return OppositeOrder(place, chain)
     return None
-
-
-def _list_names(unit: str) -> list[str]:
-    """Return the name of a unit, and that of its template."""
-    prefix, is_instance, rest = unit.partition("@")
-    return [unit, f"{prefix}@.{rest.rpartition('.')[2]}"] if is_instance else [unit]
 
 
 @once
@@ -159,7 +147,7 @@ def _map_orders(store: Store) -> Mapping[str | None, UnitOrder]:
 
 
 def read_unit_properties(store: Store) -> Iterator[tuple[Row, Iterable[UnitProperty]]]:
-    """Yield the files that may order units, each with its properties."""
+    """Yield the files that may order or describe units, each with its properties."""
     for output, parse in LISTINGS:
         for source in find_outputs(store, output):
             yield source, parse(number_lines(store, source, None))

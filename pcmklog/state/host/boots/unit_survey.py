@@ -16,7 +16,7 @@ from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.shutdowns import SLACK_S, list_host_shutdowns
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_lines import attribute_lines
-from pcmklog.state.host.boots.unit_order import get_unit_order, list_unit_files
+from pcmklog.state.host.boots.unit_order import list_unit_files
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.outputs import number_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -44,7 +44,7 @@ class UnitText(NamedTuple):
 
 
 class SurveyedUnit(NamedTuple):
-    """A unit with a line of systemd that names it.  `key` is what systemd calls the unit in its lines."""
+    """A unit with a line of systemd that names it.  `key` is its name, or else its description."""
 
     key: str
     step: UnitChange
@@ -81,8 +81,7 @@ def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
         jobs = [job for window in windows for job in _list_jobs(store, place, *window)]
         removed_mounts.update(_list_removed_mounts(jobs))
         for job in jobs:
-            if job.key not in steps or (job.step.unit and not steps[job.key].unit):
-                steps[job.key] = _add_name(store, job.step)
+            steps.setdefault(job.key, job.step)
         lines = {line.proof: line for window in windows if jobs for line in read_lines(store, place, *window)}
         programs = {job.key: list_unit_programs(store, steps[job.key].node, steps[job.key].unit) for job in jobs}
         for key, own in attribute_lines(store, sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
@@ -127,15 +126,10 @@ def _list_jobs(store: Store, node: str, since: float, until: float) -> list[Unit
     return [*select_jobs(changes, "boot"), *select_jobs(changes, "shutdown")]
 
 
-def _add_name(store: Store, step: UnitChange) -> UnitChange:
-    """Return a step with the name of its unit, which an older systemd does not log."""
-    return step._replace(unit=step.unit or get_unit_order(store, step.node).find_name(step.description))
-
-
 def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLine]) -> SurveyedUnit:
     texts = [UnitText("log", line.message, line.proof, line.ts, line.node) for line in messages]
     texts += _list_actions(store, step.node, step.unit)
-    if mount_point := UnitJob(key, step, step.ts, step.ts).mount_point:
+    if mount_point := UnitJob(step, step.ts, step.ts).mount_point:
         texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point
     texts.append(UnitText("description", step.description, step.proof))
     return SurveyedUnit(key, step, tuple(texts))

@@ -44,7 +44,7 @@ class UnitTimes(NamedTuple):
 
 
 class SequenceUnits:
-    """The units around a sequence by their logged names, each with its first step and its first start or stop.
+    """The units around a sequence by their names, each with its first step and its first start or stop.
 
     A start does not count if the unit had failed again by the time `at`, and was then started once more.
     """
@@ -77,8 +77,7 @@ class SequenceUnits:
 
     def is_ordered(self, name: str) -> bool:
         """Return whether the unit files order a unit before Pacemaker, or before Corosync and thus before both."""
-        order = get_unit_order(self.store, self.sequence.node)
-        return order.enforces(order.find_name(name) or name, PACEMAKER)
+        return get_unit_order(self.store, self.sequence.node).enforces(name, PACEMAKER)
 
     def add_readiness(self, name: str) -> None:
         """Complete the times of a unit with its own message that it is ready, if that follows systemd's."""

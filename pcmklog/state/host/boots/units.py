@@ -1,22 +1,30 @@
 """What became of the systemd units of a node in a time range.
 
-systemd names a unit by its description, by its name or by both (`StatusUnitFormat=`); only failures always have the
-name.  A one-shot unit is `Finished` when it is done; older releases log `Started` then.
+`unit_names.py` adds the name where systemd logs only a description.  A one-shot unit is `Finished` when it is done;
+older versions log `Started` then.
 
 Source: src/core/job.c of systemd.
 """
 
 import re
 from bisect import bisect_left, bisect_right
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import translate
 from functools import lru_cache
 from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
-from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.state.host.boots.unit_names import (
+    CONTROLLED,
+    LABEL,
+    NAMED_EVENTS,
+    OF_SESSION,
+    list_name_columns,
+    map_unit_names,
+    parse_label,
+)
 from pcmklog.store import Query, Row, Store, once
 
 Action = Literal["starting", "started", "finished", "stopping", "stopped", "failed", "reloading", "deactivated"]
@@ -43,47 +51,41 @@ TOO_MANY = Query("select 1 as found from event where list_contains(?, kind) havi
 # Any other process than 1 is the manager of a user.
 CHANGES = Query(
     requires="unit.*",
-    sql="""
-select e.ts, e.node, e.kind, coalesce(e.fields->>'unit', '') as unit,
-  coalesce(e.fields->>'description', '') as description, w.source, w.line
+    sql=f"""
+select e.ts, e.node, e.kind, {LABEL} as label, w.source, w.line
 from event e join witness w on w.event = e.id and w.rank = 1
 where e.ts between ? and ? and list_contains(?, e.kind) and coalesce(e.pid, 1) = 1
   and e.node = coalesce(?::varchar, e.node)
 order by e.ts, e.id
-""",
+""",  # noqa: S608 - of constants
 )
 CHANGES_OF_UNITS = Query(
     requires="unit.*",
-    sql="""
-select e.ts, e.node, e.kind, coalesce(e.fields->>'unit', '') as unit,
-  coalesce(e.fields->>'description', '') as description, w.source, w.line
-from event e join witness w on w.event = e.id and w.rank = 1
-where list_contains(?, e.kind) and coalesce(e.pid, 1) = 1 and e.ts is not null and regexp_matches(e.text, ?)
+    sql=f"""
+select e.ts, e.node, e.kind, {LABEL} as label, w.source, w.line
+from {NAMED_EVENTS} e join witness w on w.event = e.id and w.rank = 1
+where list_contains(?, e.kind) and coalesce(e.pid, 1) = 1 and e.ts is not null and list_contains(?, e.unit)
 order by e.ts, e.id
-""",
+""",  # noqa: S608 - of constants
 )
 LAST_CHANGES = Query(
     requires="unit.*",
-    sql="""
-select s.last.ts as ts, s.node, s.last.kind as kind, s.unit, s.description, s.last.id as id, w.source, w.line
+    sql=f"""
+select s.last.ts as ts, s.node, s.last.kind as kind, s.label, s.last.id as id, w.source, w.line
 from (
-  select max(struct_pack(ts, id, kind)) as last, min(struct_pack(ts, id)) as first, node,
-    coalesce(fields->>'unit', '') as unit, coalesce(fields->>'description', '') as description
+  select max(struct_pack(ts, id, kind)) as last, min(struct_pack(ts, id)) as first, node, {LABEL} as label
   from event where ts <= ? and list_contains(?, kind) and coalesce(pid, 1) = 1 and node is not null
     and not regexp_matches(text, ?)
   group by all
 ) s join witness w on w.event = s.last.id and w.rank = 1
 order by s.first
-""",
+""",  # noqa: S608 - of constants
 )
-UNIT_NAME = compile_lazily(r"\S+\.(?:service|socket|timer|path|mount|automount|swap|scope|slice|target|device)")
-CONTROLLED = compile_lazily(r"Cluster Controlled (\S+)")  # the description that Pacemaker gives to a resource's unit
-OF_SESSION = r"\bsession-\w+\.scope|\bSession \w+ of [Uu]ser "
 SAME_FAILURE_S = 1.0
 
 
 class UnitChange(NamedTuple):
-    """A step of a unit; its name `unit` or its `description` is empty where the line lacks it.
+    """A step of a unit; its name `unit` is empty if it is unknown, and its `description` if the line lacks it.
 
     `deactivated` says that its processes have ended without an error, whether it was stopped or not.
     """
@@ -99,6 +101,11 @@ class UnitChange(NamedTuple):
     def name(self) -> str:
         """The name of the unit, or else its description."""
         return self.unit or self.description
+
+    @property
+    def is_controlled(self) -> bool:
+        """Whether Pacemaker has started the unit as a resource."""
+        return CONTROLLED.match(self.description) is not None
 
     @property
     def is_base_system(self) -> bool:
@@ -139,9 +146,8 @@ def read_changes_of_units(store: Store, units: Collection[str]) -> list[UnitChan
     """Return all steps of some units on all nodes in order of time, with a single query."""
     if not units:
         return []
-    names = "|".join(sorted(re.escape(unit.removesuffix(".service")) for unit in units))
-    changes = map(_make_change, store.rows(CHANGES_OF_UNITS, [*KINDS], names))
-    return [change for change in changes if change.unit in units]
+    rows = store.rows(CHANGES_OF_UNITS, *list_name_columns(store), [*KINDS], [*units])
+    return [_make_change(row, map_unit_names(store)) for row in rows]
 
 
 def read_last_unit_changes(store: Store, until: float) -> dict[tuple[str, str], UnitChange]:
@@ -153,7 +159,7 @@ def read_last_unit_changes(store: Store, until: float) -> dict[tuple[str, str], 
         return {(step.node, step.name): step for step in read_unit_changes(store, None, -inf, until)}
     last: dict[tuple[str, str], tuple[float, int, UnitChange]] = {}
     for row in store.rows(LAST_CHANGES, until, [*ACTIONS], OF_SESSION):  # several spellings may have one name
-        step = _make_change(row)
+        step = _make_change(row, map_unit_names(store))
         key, found = (step.node, step.name), (row.ts, row.id, step)
         last[key] = max(last.get(key, found), found)
     return {key: step for key, (*_, step) in last.items() if not _is_target(step)}
@@ -167,7 +173,8 @@ def _select_changes(
     store: Store, node: str | None, since: float, until: float, kinds: Collection[str]
 ) -> Iterable[UnitChange]:
     if (known := _load_if_few(store)) is None:
-        return map(_make_change, store.stream_rows(CHANGES, since, until, [*kinds], node))
+        names = map_unit_names(store)
+        return (_make_change(row, names) for row in store.stream_rows(CHANGES, since, until, [*kinds], node))
     inside = known[bisect_left(known, since, key=_get_time) : bisect_right(known, until, key=_get_time)]
     return (change for kind, change in inside if kind in kinds and node in (None, change.node))
 
@@ -177,29 +184,18 @@ def _load_if_few(store: Store) -> list[tuple[str, UnitChange]] | None:
     """Return all steps with the kinds of their events, or None if there are many: a diagnosis asks again and again."""
     if store.one(TOO_MANY, [*KINDS], MAX_CHANGES_IN_MEMORY):
         return None
-    return [(row.kind, _make_change(row)) for row in store.rows(CHANGES, -inf, inf, [*KINDS], None)]
+    names = map_unit_names(store)
+    return [(row.kind, _make_change(row, names)) for row in store.rows(CHANGES, -inf, inf, [*KINDS], None)]
 
 
 def _get_time(known: tuple[str, UnitChange]) -> float:
     return known[1].ts
 
 
-def _make_change(row: Row) -> UnitChange:
-    unit, description = _parse_names(row.unit, row.description)
+def _make_change(row: Row, names: Mapping[tuple[str | None, str], str]) -> UnitChange:
+    unit, description = parse_label(row.label)
+    unit = names.get((row.node, row.label), unit)
     return UnitChange(row.ts, row.node, unit, description, KINDS[row.kind], Line(row.source, row.line))
-
-
-@lru_cache(1024)  # a timer repeats the same lines thousands of times
-def _parse_names(unit: str, description: str) -> tuple[str, str]:
-    """Return the name and the description of a unit from those fields of an event."""
-    description = description.rstrip(".").removesuffix(" with error")
-    if unit and description and not UNIT_NAME.fullmatch(unit):  # a description with a dash
-        unit, description = "", f"{unit} - {description}"
-    if not unit and UNIT_NAME.fullmatch(description):
-        unit, description = description, ""
-    elif not unit and (controlled := CONTROLLED.fullmatch(description)):
-        unit = controlled[1] if UNIT_NAME.fullmatch(controlled[1]) else f"{controlled[1]}.service"
-    return unit, description
 
 
 def _is_listed(change: UnitChange, group: str) -> bool:

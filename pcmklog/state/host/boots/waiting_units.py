@@ -13,7 +13,7 @@ def list_awaited_units(changes: Sequence[UnitChange], unit: str, judged: float) 
     before = [change for change in changes if change.ts <= judged and not change.is_base_system]
     if any(change.unit == unit or change.action == "failed" for change in before):
         return []
-    last = {change.name: change for change in before if not change.description.startswith("Cluster Controlled")}
+    last = {change.name: change for change in before if not change.is_controlled}
     awaited = [change for change in last.values() if change.action == "starting"]
     failed = {change.name for change in changes if change.action == "failed"}
     return awaited if failed.isdisjoint(change.name for change in awaited) else []

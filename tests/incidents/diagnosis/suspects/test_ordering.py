@@ -2,10 +2,7 @@
 
 import pytest
 
-from pcmklog.state.host.boots.unit_jobs import select_jobs
-from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.scenes import (
-    PROOF,
     SHOP,
     boot,
     fail_monitor,
@@ -20,16 +17,6 @@ from tests.support.diagnosis import line
 REFUSED = "widgetd[700]: cannot connect to 127.0.0.1:7000: Connection refused"
 NO_FILE = "widgetd[700]: cannot open /srv/my-shop/orders.db: No such file or directory"
 TIMED_OUT = "Timed Out after 20s"
-
-
-# ---------------------------------------------------------------------- plain values
-
-
-def test_an_old_systemd_names_a_mount_by_its_path_and_a_service_in_the_line_before():
-    steps = [("", "Tokens", "stopping"), ("", "/srv/a", "stopped"), ("t.service", "", "deactivated")]
-    steps += [("", "Tokens", "stopped"), ("t.timer", "", "stopped")]
-    jobs = select_jobs([UnitChange(1.0, "n2", *step, PROOF) for step in steps], "shutdown")
-    assert [(one.step.unit, one.mount_point) for one in jobs] == [("t.service", ""), ("srv-a.mount", "/srv/a")]
 
 
 # ---------------------------------------------------------------------- whole logs

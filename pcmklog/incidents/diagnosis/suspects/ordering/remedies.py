@@ -9,7 +9,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.rules.advice.guard import continue_sentence
-from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, get_unit_order
+from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.words import listing
@@ -19,11 +19,15 @@ UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had t
 
 def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
     """Return the drop-in of an entry for a unit, unless that would close an ordering cycle."""
-    store = victim.failure.store
-    unit = step.unit or get_unit_order(store, victim.node).find_name(step.name)
-    values = {"unit": unit, "name": step.name, "daemon": victim.daemon, "program": victim.name, "node": victim.node}
+    values = {
+        "unit": step.unit,
+        "name": step.name,
+        "daemon": victim.daemon,
+        "program": victim.name,
+        "node": victim.node,
+    }
     remedy = make_remedy(entry, victim.failure.finding, values)
-    if opposite := find_opposite_order(store, victim.node, unit or step.name, victim.daemon):
+    if opposite := find_opposite_order(victim.failure.store, victim.node, step.unit, victim.daemon):
         remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
     if remedy.values["unit"]:
         return remedy

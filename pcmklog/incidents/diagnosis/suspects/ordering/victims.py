@@ -16,8 +16,8 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
 )
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_units
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
+from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.state.history.change import is_within
-from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.boots.unit_lines import read_failed_start
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_order
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, survey_units
