@@ -20,6 +20,7 @@ from tools.lab.procedures.driver import count_results, play_series
 from tools.lab.procedures.manual import PROCEDURES
 from tools.lab.scenario import analyze_case, load_scenario, play_scenario
 from tools.lab.sweep.command import add_sweep
+from tools.lab.systems import SYSTEMS
 from tools.lab.trees import build_tree
 from tools.lab.trial.driver import Trial, play_trial
 from tools.lab.trial.faults import list_kinds
@@ -35,6 +36,7 @@ def build_parser() -> argparse.ArgumentParser:
     run.add_argument("scenario", help="a file, or the beginning of a name in tools/lab/scenarios")
     run.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
     run.add_argument("--hold", type=float, default=0, metavar="SECONDS", help="keep the cluster alive afterwards")
+    run.add_argument("--logs-like", choices=SYSTEMS, help="imitate the logs and the collector of this system")
     run.add_argument("--analyze", action="store_true", help="then run pcmklog on the bundle")
     run.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     run.set_defaults(handle=run_scenario)
@@ -125,6 +127,8 @@ def add_runbooks(parser: argparse.ArgumentParser) -> None:
 def run_scenario(options: argparse.Namespace) -> int:
     """Launch a run; inside it, play the scenario."""
     scenario = load_scenario(options.scenario)
+    if options.logs_like:
+        scenario = scenario.with_logs_like(options.logs_like)
     out = options.out.resolve() / scenario.name
     if not options.inside:
         status = runs.launch(scenario.name, scenario.setup, [*sys.argv[1:], "--inside"])

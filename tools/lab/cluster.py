@@ -15,6 +15,7 @@ from tools.lab.playbooks import Task
 from tools.lab.power import PowerSwitch
 from tools.lab.setup import Setup, install_files
 from tools.lab.site.player import SiteLife
+from tools.lab.systems import get_system
 
 FIRST_NODE_NUMBER = 11
 
@@ -132,7 +133,14 @@ class Cluster:
         self.journal.add(None, f"the gateway {'answers' if answers else 'stops answering'}")
 
     def collect(self, tool: collectors.Collector = "tar", on: Node | None = None, also: Sequence[str] = ()) -> None:
-        """Make the bundle. `also` are further files or folders for "tar", of which it takes what the run changed."""
+        """Make the bundle. `also` are further files or folders for "tar", of which it takes what the run changed.
+
+        With `Setup.logs_like`, the collector of that system replaces `tool`.
+        """
+        sos_plugins = self.setup.sos_plugins
+        if self.setup.logs_like:
+            system = get_system(self.setup.logs_like)
+            tool, sos_plugins = system.collector, [*sos_plugins, *system.sos_plugins]
         if self._site:
             self._site.stop()
         node, name = on or self.get_running_node(), self.setup.name
@@ -142,7 +150,9 @@ class Cluster:
         if tool == "tar":
             self.bundles = self.pack_logs(f"{name}-logs", also)
         elif tool == "sos":
-            self.bundles = collectors.run_sos(self.nodes, self._out, self.setup.sos_plugins)
+            self.bundles = collectors.run_sos(self.nodes, self._out, sos_plugins)
+        elif tool == "supportconfig":
+            self.bundles = collectors.run_supportconfig(self.nodes, self._out)
         else:
             since = self._began - 60
             self.bundles = collectors.run_report(tool, node, self.nodes, f"{name}-report", since, self._out)

@@ -10,10 +10,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Literal
 
+from tools.lab import supportconfig
 from tools.lab.machine import LabError
 from tools.lab.node import Node
 
-Collector = Literal["tar", "crm_report", "crmsh", "pcs", "sos"]
+Collector = Literal["tar", "crm_report", "crmsh", "pcs", "sos", "supportconfig"]
 
 LARGEST_SAMPLE_BYTES = 400_000
 TAR_FOLDERS = ("var/log", "etc/corosync", "var/lib/pacemaker/cib", "var/lib/pacemaker/pengine")
@@ -62,12 +63,17 @@ def run_sos(nodes: Sequence[Node], out: Path, more_plugins: Sequence[str] = ()) 
     return [fetch_result(node, command, out) for node in nodes if node.pid]
 
 
+def run_supportconfig(nodes: Sequence[Node], out: Path) -> list[Path]:
+    """Make an archive in the format of SUSE's supportconfig on each node that is on."""
+    return [fetch_result(node, supportconfig.build_script(), out) for node in nodes if node.pid]
+
+
 def fetch_result(node: Node, command: str, out: Path) -> Path:
     """Run a collector in a node, and copy the archive that it wrote."""
     time.sleep(1)  # collectors leave out the lines of their own second
     done = node.try_run(f"rm -rf /var/tmp/out; mkdir /var/tmp/out; cd /var/tmp/out; {command}")
-    for archive in sorted((node.upper / "var/tmp/out").glob("*.tar*")):
-        if archive.suffix not in {".md5", ".sha256"}:
+    for archive in sorted((node.upper / "var/tmp/out").iterdir()):
+        if archive.suffix == ".txz" or (".tar" in archive.name and archive.suffix not in {".md5", ".sha256"}):
             return copy_archive(archive, out)
     raise LabError(f"{node.name}: `{command}` made no archive: {done.stdout[-800:]}")
 

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -28,6 +29,10 @@ class Scenario(NamedTuple):
     truth: Truth
     run: Callable[[Cluster], Iterator[str] | None]  # it may yield the name of a case after each bundle
     prepare: Callable[[Cluster], None] | None = None  # before the first boot
+
+    def with_logs_like(self, system: str) -> Scenario:
+        """Return the scenario with the logs of another system. Its new name lets both run at the same time."""
+        return self._replace(name=f"{self.name}-{system}", setup=replace(self.setup, logs_like=system))
 
 
 def load_scenario(name_or_path: str) -> Scenario:

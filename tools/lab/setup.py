@@ -12,6 +12,7 @@ from tools.lab.machine import call
 from tools.lab.node import Node
 from tools.lab.site.install import install_site
 from tools.lab.site.plan import STREAMS, Stream
+from tools.lab.systems import get_system
 from tools.lab.trees import OPERATOR, SUITES, get_tree
 
 SSH_CONFIG = "Host *\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null\n LogLevel ERROR\n"
@@ -33,6 +34,7 @@ class Setup:
     site_seed: int | None = None  # with a number, the nodes have the life of a site: see site/life.toml
     site_streams: Sequence[Stream] = STREAMS  # the stream "changes" runs Ansible, which needs much CPU time
     sos_plugins: Sequence[str] = ()  # in addition to the usual ones
+    logs_like: str | None = None  # "rhel" or "sles" selects that system's logs and collector: see files/systems.toml
     kind: Literal["container", "guest"] = "container"  # a guest has a kernel and disks of its own: see guest/
     memory_mb: int = 512  # of a guest
     audit: bool = False  # whether a guest's kernel audits, which slows each system call
@@ -64,6 +66,10 @@ def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], 
         node.install("/root/.ssh/authorized_keys", public_key, 0o600)
         node.install(f"/home/{OPERATOR}/.ssh/authorized_keys", public_key)
         node.install("/root/.ssh/config", SSH_CONFIG, 0o600)
+    if setup.logs_like:
+        for node in named:
+            for path, text in get_system(setup.logs_like).files.items():
+                node.install(path, text)
     authkey = os.urandom(128).hex()
     oldest = next(node.tree for node in named if node.suite == setup.list_suites()[0])
     install_cib(members, oldest, build_cib(oldest, setup.nodes))

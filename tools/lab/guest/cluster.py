@@ -26,6 +26,8 @@ def check_setup(setup: Setup) -> None:
         raise LabError(f'Guests run one suite: write suite="{SYSTEM["suite"]}".')
     if setup.site_seed is not None or setup.hosts:
         raise LabError("A cluster of guests has no site_seed and no hosts.")
+    if setup.logs_like:
+        raise LabError("Only containers can log like another system, because guests cannot run its collector.")
 
 
 class GuestCluster(Cluster):
