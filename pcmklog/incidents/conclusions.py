@@ -11,6 +11,7 @@ from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Finding
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.words import NOBODY, PLACEHOLDER, clock, duration, listing
 
 
@@ -26,7 +27,8 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             why = f"wait_for_all is in effect and it has not seen {listing(claim.missing)} since its startup at {at}"
             return f"{claim.node} has no quorum because {why}. The two_node setting implies wait_for_all"
         case concluded.StartHeldUp():
-            wait = f"Corosync starts only after {claim.unit}, which began at {at} and takes {duration(claim.seconds)}"
+            unit = describe_unit(claim.unit)
+            wait = f"Corosync starts only after {unit}, which began at {at} and takes {duration(claim.seconds)}"
             return f"{claim.node} was late at boot because {wait}"
         case concluded.CutOff():
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
@@ -35,9 +37,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return _describe_wait(claim)
         case concluded.UnitStoppedFirst():
             stopped = "Pacemaker" if claim.daemon else claim.resource
-            return f"during the shutdown systemd stopped {claim.unit} at {at}, before {stopped} had stopped"
+            unit = describe_unit(claim.unit)
+            return f"during the shutdown systemd stopped {unit} at {at}, before {stopped} had stopped"
         case concluded.UnitStartedLate():
-            values = {"unit": claim.unit, "resource": claim.resource, "at": at}
+            values = {"unit": describe_unit(claim.unit), "resource": claim.resource, "at": at}
             return fill_entry(concluded.name_entry(claim), "text", values)
         case concluded.FileDiffers():
             return _describe_file(claim, at, on)

@@ -16,6 +16,7 @@ from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.parsers.cib.values import STARTED
 from pcmklog.rules.engine.causes import is_mismatch
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.words import NOBODY, PLACEHOLDER, fill_placeholders, listing, natural
 
@@ -162,6 +163,8 @@ def _name_conclusion(claim: AnyClaim) -> str:
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
     if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
         fields["node"] = fields["nodes"]
+    if isinstance(claim, concluded.UnitOutOfOrder | concluded.StartHeldUp):
+        fields["unit"] = describe_unit(claim.unit)
     entry = concluded.name_entry(claim)
     if isinstance(claim, concluded.EffectStands) and get_entry(special := f"{entry}-{claim.user.lower()}").because:
         entry = special

@@ -167,6 +167,7 @@ SIBLING = (
             ["Failed to start The SAN.", "Dependency failed for Network is Online."],
             ("The SAN", ("network-online.target",)),
         ),
+        (["Failed to start The NAS."], ("nas.service", ())),
         (["san.service - The SAN is inactive."], ("san.service", ())),
         (["Failed to start backup.service.", "Started cron.service."], None),
         ([], None),
@@ -174,7 +175,7 @@ SIBLING = (
 )
 def test_a_refused_start_is_traced_only_to_the_job_that_failed_with_it(before, wanted):
     lines = [log(text).line._replace(proof=Line(1, number)) for number, text in enumerate([*before, REFUSED])]
-    found = trace_refusal(lines, ["corosync.service"])
+    found = trace_refusal(lines, ["corosync.service"], {"The NAS": "nas.service"})
     assert (found and (found.unit, found.through)) == wanted
 
 

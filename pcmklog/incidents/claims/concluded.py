@@ -121,6 +121,7 @@ class UnitOutOfOrder(Claim):
 
     unit: str
     resource: str
+    logged_as: str = ""  # the description, if only this diagnosis has found the name of the unit
     daemon: str = ""
     thing: str = ""
     link: str = ""  # the symbolic link through which the resource reaches the thing

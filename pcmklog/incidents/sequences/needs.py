@@ -9,9 +9,7 @@ from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.state.host.boots.sequence_steps import TASKS
-from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.sequences.record import SequenceRecord
-from pcmklog.store import Store
 
 
 class NeededUnit(NamedTuple):
@@ -25,6 +23,11 @@ class NeededUnit(NamedTuple):
     claim: Claim
     layer: str = ""
     is_holder: bool = False
+
+    @property
+    def logged_name(self) -> str:
+        """The name or description under which the steps of the unit are found."""
+        return getattr(self.claim, "logged_as", "") or self.unit
 
     @property
     def was_never_started(self) -> bool:
@@ -48,13 +51,6 @@ def list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
             values = dict(claim.values)
             name, layer = values.get("name", ""), values.get("layer", "")
             yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
-
-
-def list_unit_names(store: Store, need: NeededUnit) -> set[str]:
-    """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
-    at = need.claim.at
-    changes = [] if at is None else read_unit_changes(store, need.claim.node, at, at)
-    return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
 
 
 def name_step(sequence: SequenceRecord, subject: str) -> str:

@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 from pcmklog.incidents.claims.concluded import UnitOutOfOrder, UnitStartedLate
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names
+from pcmklog.incidents.sequences.needs import NeededUnit, list_needs
 from pcmklog.incidents.sequences.unit_ranking import UnitRanking, find_victim
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BOOT_S, SLACK_S, list_boot_spans
@@ -71,7 +71,7 @@ def select_units(
     others = [SequenceUnits(store, sequence, sequence.ended) for sequence in good]
     overlaps = dict(_list_late_units(own, failure) if own.is_startup else _list_stopped_units(own, failure))
     causes = {unit.name: unit for unit in (_show_cause(need, [own, *others], overlaps) for need in needs)}
-    named = {name for need in needs for name in list_unit_names(store, need)}
+    named = {need.logged_name for need in needs}
     candidates = [name for name in overlaps if name not in named]
     if not candidates:
         return [*causes.values()]
@@ -95,7 +95,7 @@ def _is_proven_in(need: NeededUnit, units: SequenceUnits) -> bool:
 def _show_cause(need: NeededUnit, columns: Sequence[SequenceUnits], overlaps: Mapping[str, Overlap]) -> ShownUnit:
     """Return a unit or a storage layer that a cause names.  If systemd does not log its job, the cause has its line."""
     own, claim = columns[0], need.claim
-    logged = next((name for name in sorted(list_unit_names(own.store, need)) if name in own.times), need.unit)
+    logged = need.logged_name
     name = need.name_step(own.sequence) if need.layer else need.unit
     times = _map_layer_times(columns, name) if need.layer else _map_times(columns, logged)
     overlap: Overlap = overlaps.get(logged, "starting" if own.is_startup else "stopped")

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
-from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, list_unit_names, name_step
+from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, name_step
 from pcmklog.incidents.sequences.units import select_units
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
@@ -183,8 +183,8 @@ class _ColumnBuilder:
     def _list_units(self, sequence: SequenceRecord, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = SequenceUnits(self.store, sequence, sequence.ended).times if self.needs else {}
         for need in self.needs:
-            names, name, claim = list_unit_names(self.store, need), need.name_step(sequence), need.claim
-            if times := next((logged[own] for own in sorted(names) if own in logged), None):
+            name, claim = need.name_step(sequence), need.claim
+            if times := logged.get(need.logged_name):
                 yield self._describe(HostStep(name, times.done or times.first, times.proof, times.began))
             elif is_failing and claim.at is not None and not (need.is_holder or need.was_never_started):
                 yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))

@@ -10,6 +10,7 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import (
@@ -203,7 +204,14 @@ def word_because(claim: AnyClaim) -> Prose:
     """Return a cause as a short clause that can follow "because"; nothing if it has none."""
     if isinstance(claim, observed.Found):
         return findings.word_lesson(claim.finding, "because") or findings.name_event(claim.finding)
+    if isinstance(claim, concluded.UnitOutOfOrder) and not UNIT_NAME.fullmatch(claim.unit):
+        return word_entry(claim, "because")  # as plain text, a path in the description would be marked as a name
     return unmarked(name_cause(claim), list_names(claim))
+
+
+def word_unit(unit: str) -> Prose:
+    """Return the name of a systemd unit or, if only its description is known, a phrase that quotes the description."""
+    return compose("`<unit>`", unit=unit) if UNIT_NAME.fullmatch(unit) else ["the unit ", *quote(unit)]
 
 
 def word_entry(claim: AnyClaim, key: Wording) -> Prose:
@@ -217,6 +225,8 @@ def word_entry(claim: AnyClaim, key: Wording) -> Prose:
         return unmarked(fill_placeholders(template, values), list_names(claim))
     typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
     typed |= {own: split_names(values[own]) for own in in_code if own in values}
+    if isinstance(claim, concluded.UnitOutOfOrder | concluded.StartHeldUp):
+        return compose(template.replace("`<unit>`", "<unit>"), typed, unit=word_unit(claim.unit))
     return compose(template, typed)
 
 

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any
 
 from pcmklog.incidents.comparisons.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
 from pcmklog.incidents.comparisons.wording import describe_subject
-from pcmklog.report.narrative.claims import word_act
+from pcmklog.report.narrative.claims import word_act, word_unit
 from pcmklog.report.narrative.prose import (
     add_citation,
     cite,
@@ -120,10 +120,12 @@ def _pair_versions(version: OtherVersion) -> ComparedValue:
 def _describe_unit(report: IncidentReport, unit: StartingUnit) -> Prose:
     step = unit.step
     if unit.began is None:
-        template = "After the boot of `<node>`, `<unit>` did not finish starting until <ended>"
-        end = say(template, unit=step.name, node=step.node, ended=clock(unit.finished))
+        template = "After the boot of `<node>`, <unit> did not finish starting until <ended>"
+        end = say(template, unit=word_unit(step.name), node=step.node, ended=clock(unit.finished))
         return add_citation(end, report.read_line(step.proof))
-    state = say("`<unit>` was still starting on `<node>` at the time of the failure", unit=step.name, node=step.node)
+    state = say(
+        "<unit> was still starting on `<node>` at the time of the failure", unit=word_unit(step.name), node=step.node
+    )
     if unit.finished is None:
         times = say("Its start began at <began>", began=clock(unit.began))
     else:

@@ -9,7 +9,7 @@ from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import word_claim, word_link
+from pcmklog.report.narrative.claims import word_claim, word_link, word_unit
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Statement, list_quotations, settle
 from pcmklog.report.narrative.prose import (
@@ -53,9 +53,10 @@ def _describe_inferred_unit(cause: AnyClaim) -> Iterator[Prose]:
     """Yield that no line states the link between a unit and the failure, and the command that would confirm it."""
     if isinstance(cause, concluded.UnitOutOfOrder) and cause.inferred_from:
         provided = "`<thing>`" if cause.thing else "<service>"
-        values = {"unit": cause.unit, "thing": cause.thing, "service": cause.service, "basis": cause.inferred_from}
+        values = {"thing": cause.thing, "service": cause.service, "basis": cause.inferred_from}
         lack: Prose = [] if cause.has_file else ["The bundle does not contain the unit file."]
-        inference = say(f"That `<unit>` provides {provided} is inferred from <basis> and from the timing", values)
+        template = f"That <unit> provides {provided} is inferred from <basis> and from the timing"
+        inference = say(template, values, unit=word_unit(cause.unit))
         yield join_sentences([lack, inference, _name_confirmation(cause.unit)])
 
 

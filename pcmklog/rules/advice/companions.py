@@ -1,15 +1,12 @@
 """Find the services that a node runs beside Corosync and Pacemaker, and that a start of these two does not bring up."""
 
+from pcmklog.state.host.boots.unit_names import CONTROLLED, NAMED_EVENTS, list_name_columns
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Store, once
 
 QDEVICE = "corosync-qdevice"
-UNITS = {
-    "Corosync Qdevice daemon": QDEVICE,
-    "Corosync Dbus and snmp notifier": "corosync-notifyd",
-    "dlm control daemon": "dlm",
-}
-"""The units with `Requires=corosync.service`, by their description; that of a cluster resource is another."""
+UNITS = (QDEVICE, "corosync-notifyd", "dlm")
+"""The units with `Requires=corosync.service`.  They do not count if they run as cluster resources."""
 CONFIGURED = Query(
     requires="setting:corosync.conf | setting:cmap",
     sql="""
@@ -19,7 +16,7 @@ where file in ('corosync.conf', 'cmap') and starts_with(path, 'quorum.') having 
 )
 STARTED = Query(
     requires="unit.starting",
-    sql="select distinct rtrim(fields->>'description', '.') as description from event where kind = 'unit.starting'",
+    sql=f"select distinct unit from {NAMED_EVENTS} where kind = 'unit.starting' and not regexp_matches(text, ?)",  # noqa: S608
 )
 LOGGED = """
 select bool_or(starts_with(kind, 'qdevice.')) as qdevice, bool_or(daemon = 'clvmd' or contains(text, 'clvmd')) as clvmd
@@ -33,15 +30,15 @@ def list_companion_units(store: Store) -> tuple[str, ...] | None:
 
     Return None if the bundle shows none, and lacks the configuration that would tell.
     """
-    descriptions = {row.description for row in store.rows(STARTED)}
-    seen = {unit for description, unit in UNITS.items() if description in descriptions}
+    started = {row.unit for row in store.rows(STARTED, *list_name_columns(store), CONTROLLED.pattern)}
+    seen = {unit for unit in UNITS if f"{unit}.service" in started}
     if configured := store.one(CONFIGURED):
         seen = seen | {QDEVICE} if configured.has_device else seen - {QDEVICE}
     elif store.rows(LOGGED)[0].qdevice:
         seen.add(QDEVICE)
     releases = (version_key(node.corosync) for node in store.table("node"))
     is_older = () < max(releases, default=()) < (2, 4)  # corosync-qdevice came with 2.4.0
-    return tuple(unit for unit in UNITS.values() if unit in seen) if seen or configured or is_older else None
+    return tuple(unit for unit in UNITS if unit in seen) if seen or configured or is_older else None
 
 
 @once

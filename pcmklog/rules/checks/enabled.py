@@ -17,7 +17,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock, day, listing
 
 COROSYNC, PACEMAKER, CMAN, SBD, QDEVICE = STACK_UNITS = ("corosync", "pacemaker", "cman", "sbd", "corosync-qdevice")
-DESCRIPTIONS = {"Shared-storage based fencing daemon": SBD, "Corosync Qdevice daemon": QDEVICE}
 SOURCES = "a list of enabled units or the log of a boot"
 UNNAMED_NODE = "a node"
 SAME_SETTINGS_S = 86400.0  # between two boots that are further apart, somebody may have changed all nodes
@@ -108,8 +107,7 @@ def infer_stack(node: str, boot: BootSpan, changes: list[UnitChange], *, ran_bef
 
 
 def _name_stack_unit(change: UnitChange) -> str:
-    name = identify_unit(change.name) or DESCRIPTIONS.get(change.name) or change.unit.removesuffix(".service")
-    return name.lower()
+    return (identify_unit(change.name) or change.unit.removesuffix(".service")).lower()
 
 
 def _is(stack: Stack, unit: str, *, enabled: bool) -> bool:

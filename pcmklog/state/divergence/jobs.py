@@ -5,7 +5,7 @@ with "Job ... failed with result" (src/core/job.c: job_finish_and_invalidate).  
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
@@ -14,6 +14,7 @@ from pcmklog.model import Event
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
+from pcmklog.state.host.boots.unit_names import map_descriptions
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
@@ -55,7 +56,7 @@ def find_blocker(store: Store, node: str, units: Sequence[str], since: float, un
     """Return why systemd first refused to start one of these units in a time range."""
     if not any(since <= (event.ts or 0.0) <= until for event in store.events("unit.dependency_failed", node=node)):
         return None
-    return trace_refusal(read_lines(store, node, since - OWN_LINES_S, until), units)
+    return trace_refusal(read_lines(store, node, since - OWN_LINES_S, until), units, map_descriptions(store, node))
 
 
 def find_last_blocker(store: Store, node: str) -> Blocker | None:
@@ -65,8 +66,11 @@ def find_last_blocker(store: Store, node: str) -> Blocker | None:
     return None if at is None else find_blocker(store, node, STACK_UNITS, at - ROUNDING_S, at + ROUNDING_S)
 
 
-def trace_refusal(lines: Sequence[LogLine], units: Sequence[str]) -> Blocker | None:
-    """Follow the first "Dependency failed" of one of these units back to the job that failed by itself."""
+def trace_refusal(lines: Sequence[LogLine], units: Sequence[str], names: Mapping[str, str]) -> Blocker | None:
+    """Follow the first "Dependency failed" of one of these units back to the job that failed by itself.
+
+    `names` has the units of the descriptions in these lines.
+    """
     table = _get_table()
     refusal = next((line for line in lines if _match_job(table["refused"], line) in units), None)
     if refusal is None:
@@ -78,11 +82,12 @@ def trace_refusal(lines: Sequence[LogLine], units: Sequence[str]) -> Blocker | N
         if _match_job(table["closed"], line):
             closed += 1
         elif name := _match_job(table["refused"], line):
-            through += [] if closed else [name]
+            through += [] if closed else [names.get(name, name)]
             closed = max(0, closed - 1)
         else:
             results = ((_match_job(pattern, line), how) for pattern, how in table["results"].items())
             unit, how = next((result for result in results if result[0]), ("", ""))
+            unit = names.get(unit, unit)
             how, proof = next(_list_reasons(unit, earlier), (how, line))
             return Blocker(_match_job(table["refused"], refusal), unit, how, proof, (*through,)) if unit else None
     return None

@@ -11,6 +11,7 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.fencing import agents
+from pcmklog.state.host.boots.unit_names import CONTROLLED, name_event_unit
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store
 from pcmklog.words import shorten_at_character
@@ -118,7 +119,6 @@ select e.node, e.ts, e.id, e.fields->>'unit' as unit, e.text from event e
 where e.kind in ('unit.main_exited', 'unit.failed', 'unit.start_failed') and e.ts is not null
 order by e.ts, e.id
 """
-CONTROLLED = "Cluster Controlled "  # how Pacemaker describes a unit that it starts
 TYPES = """
 select i.value as rsc, t.value as unit
 from setting i join setting t on t.source = i.source and t.path = replace(i.path, '.id', '.type')
@@ -219,10 +219,10 @@ def _find_unit_reasons(store: Store, failures: Sequence[tuple[float, str, str, s
         if row.node and row.unit:
             by_node.setdefault((row.node, row.unit.removesuffix(".service")), []).append(row)
     found = {}
-    ours = TimeIndex(event for event in store.events("unit.start_failed") if CONTROLLED in event.text)
+    ours = TimeIndex(event for event in store.events("unit.start_failed") if CONTROLLED.search(event.text))
     for n, (ts, node, rsc, task) in enumerate(failures):
         started = ours.between([node], ts - 3, ts) if task == "start" else []
-        unit = started[0].text.partition(CONTROLLED)[2].rstrip(".") if len(started) == 1 else rsc
+        unit = name_event_unit(store, started[0]).removesuffix(".service") if len(started) == 1 else rsc
         if rsc not in types and unit != rsc and unit in types.values():  # it is the unit of another resource
             continue
         near = [row for row in by_node.get((node, types.get(rsc, unit)), []) if -10.0 <= row.ts - ts <= 2.0]

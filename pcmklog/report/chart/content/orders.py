@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from pcmklog.incidents.sequences.needs import list_needs, list_unit_names, name_step
+from pcmklog.incidents.sequences.needs import list_needs, name_step
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details, find_pacemaker_start
@@ -44,7 +44,7 @@ def _map_sequences(store: Store) -> dict[str, SequenceRecord]:
 def list_units(case: IncidentContext, node: str) -> list[list[str]]:
     """Return the units on a node that the diagnosis names, each with the names by which it is logged."""
     needs = {need.unit: need for need in list_needs(case.report) if need.unit and need.claim.node == node}
-    return [[unit, *sorted(list_unit_names(case.store, need) - {unit})] for unit, need in needs.items()][:MAX_UNITS]
+    return [[unit, *({need.logged_name} - {unit})] for unit, need in needs.items()][:MAX_UNITS]
 
 
 def draw_broken_order(

@@ -8,6 +8,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import group_rows
 from pcmklog.state.host.actions import cron
 from pcmklog.state.host.actions.job_run import JobKind, JobRun
+from pcmklog.state.host.boots.unit_names import NAMED_EVENTS, list_name_columns
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.resources.outside.units import map_units
@@ -22,10 +23,10 @@ MIN_REPEAT_S = 2.0  # a unit that starts again sooner is a dependency of several
 CACHED_RANGES = 256
 TIMERS = Query(
     requires="unit.started | unit.stopped",
-    sql=r"""
-select distinct regexp_extract(text, '^\w+ (\S+)\.timer\b', 1) || '.service' as unit from event
-where kind in ('unit.started', 'unit.stopped') and contains(text, '.timer')
-""",
+    sql=f"""
+select distinct replace(unit, '.timer', '.service') as unit from {NAMED_EVENTS}
+where kind in ('unit.started', 'unit.stopped') and ends_with(unit, '.timer')
+""",  # noqa: S608 - of constants
 )
 BOOTS = Query(
     requires="kernel.booted | system.booted | syslog.started | corosync.started",
@@ -113,4 +114,4 @@ def _starts_again_later(changes: Sequence[UnitChange]) -> bool:
 
 @once
 def _list_timed_units(store: Store) -> frozenset[str]:
-    return frozenset(row.unit for row in store.rows(TIMERS))
+    return frozenset(row.unit for row in store.rows(TIMERS, *list_name_columns(store)))

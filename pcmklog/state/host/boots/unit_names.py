@@ -31,12 +31,15 @@ INSTANCE = compile_lazily(r"[^/!]+@[^/!]+\.service")
 LABEL = "concat_ws(' - ', fields->>'unit', fields->>'description')"
 """What a message calls its unit.  The templates also split a description that contains a dash into these fields."""
 NAMED_EVENTS = f"""(
-  select e.*, coalesce(n.unit, fields->>'unit') as unit from event e
+  select e.*, coalesce(n.unit, fields->>'unit', rtrim(fields->>'description', '.')) as unit from event e
   left join (select unnest(?::varchar[]) as node, unnest(?::varchar[]) as label, unnest(?::varchar[]) as unit) n
     on n.node = e.node and n.label = {LABEL}
   where starts_with(kind, 'unit.')
 )"""  # noqa: S608 - of constants
-"""The events of units with the additional column `unit`.  `list_name_columns` returns the values for this subquery."""
+"""The events of units with the additional column `unit`: the name, or else the description.
+
+`list_name_columns` returns the parameters of this subquery.
+"""
 LABELS = Query(
     requires="unit.*",
     sql=f"""
@@ -73,6 +76,16 @@ def name_event_unit(store: Store, event: Event) -> str:
     """Return the name of the unit that an event is about, or an empty text if the name is unknown."""
     label = " - ".join(filter(None, (event.fields.get("unit"), event.fields.get("description"))))
     return map_unit_names(store).get((event.node, label)) or parse_label(label)[0]
+
+
+def map_descriptions(store: Store, node: str) -> dict[str, str]:
+    """Return the unit of each description that a node logged without a name, as far as it is known."""
+    return {parse_label(label)[1]: unit for (own, label), unit in map_unit_names(store).items() if own == node}
+
+
+def describe_unit(name: str) -> str:
+    """Return how a text refers to a unit: by its name, or else with its description in quotation marks."""
+    return name if UNIT_NAME.fullmatch(name) else f'the unit "{name}"'
 
 
 def list_name_columns(store: Store) -> tuple[list[str | None], list[str], list[str]]:

@@ -34,13 +34,14 @@ Origin = Literal["log", "file", "description"]
 
 
 class UnitText(NamedTuple):
-    """A text about a unit.  A message also has its time and its node."""
+    """A text about a unit.  A message also has its time, its node and its program."""
 
     origin: Origin
     text: str
     proof: Line
     ts: float | None = None
     node: str | None = None
+    program: str = ""
 
 
 class SurveyedUnit(NamedTuple):
@@ -127,7 +128,7 @@ def _list_jobs(store: Store, node: str, since: float, until: float) -> list[Unit
 
 
 def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLine]) -> SurveyedUnit:
-    texts = [UnitText("log", line.message, line.proof, line.ts, line.node) for line in messages]
+    texts = [UnitText("log", line.message, line.proof, line.ts, line.node, line.program) for line in messages]
     texts += _list_actions(store, step.node, step.unit)
     if mount_point := UnitJob(step, step.ts, step.ts).mount_point:
         texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point

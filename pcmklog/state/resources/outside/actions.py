@@ -6,6 +6,7 @@ from typing import NamedTuple
 from pcmklog.database.near import index_by_time
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
+from pcmklog.state.host.boots.unit_names import CONTROLLED
 from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
 
@@ -13,7 +14,6 @@ REQUEST_S = 30.0  # from the cluster's request to systemd's line
 NOTICED_S = 300.0  # from a stop to the monitor that finds it
 LONGEST_BOOT_S = 600.0
 LOOK_BACK_S = 7 * 86400.0  # a service that runs twice is found only by the next probe
-MANAGED = "Cluster Controlled "  # how Pacemaker describes a unit that it starts
 REQUESTS = """
 select event as id, ts, node, resource, task from resource_operation
 where stage = 'request' or kind = 'executor.operation'
@@ -37,7 +37,7 @@ def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[s
     for resource, node, steps in _list_steps(store, resources, nodes, at - LOOK_BACK_S, at):
         is_running = steps[-1].kind in ("unit.starting", "unit.started")
         start = steps[-2] if len(steps) > 1 and steps[-2].kind == "unit.starting" else steps[-1]
-        if not is_running or start.description.startswith(MANAGED) or _was_requested(store, resource, "start", start):
+        if not is_running or CONTROLLED.search(start.text) or _was_requested(store, resource, "start", start):
             continue
         boots = list_boot_spans(store, node, start.ts - BOOT_S, at + LONGEST_BOOT_S)
         if not any(start.ts < one.began <= at for one in boots):

@@ -11,6 +11,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.state.host.actions.activities import read_effects
+from pcmklog.state.host.boots.unit_names import name_event_unit
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
 from pcmklog.state.resources.outside.managed import find_managed_unit, list_exclusive_mounts, read_mount_point
 from pcmklog.state.resources.outside.manual_work import normalise_storage
@@ -117,7 +118,7 @@ class _NodeMounts:
         """Return the time and directory of the last mount of each resource, unless a later message shows its end."""
         mounts: dict[str, tuple[float, str]] = {}
         for event in self._events:
-            ts, unit = event.ts or 0.0, event.fields.get("unit") or event.fields.get("description") or ""
+            ts, unit = event.ts or 0.0, name_event_unit(self._store, event)
             directory = "" if event.fields.get("device") else read_mount_point(unit)
             name = self._find_owner(event, unit)
             if event.kind in UNMOUNTS:

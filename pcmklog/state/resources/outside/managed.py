@@ -4,11 +4,11 @@ import re
 from typing import Literal, NamedTuple
 
 from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.parsers.inventory.unit_properties import unescape_name
 from pcmklog.state.resources.outside.units import UNIT_CLASSES, list_units_of_agent
 
 SHAREABLE_TYPES = ("nfs", "nfs4", "cifs", "smbfs", "gfs2", "ocfs2", "glusterfs", "ceph", "tmpfs", "none")
 """The file systems that several nodes can mount at once; `none` is a bind mount."""
-ESCAPE = re.compile(r"\\x([0-9a-f]{2})")
 
 
 class ManagedUnit(NamedTuple):
@@ -53,4 +53,4 @@ def read_mount_point(unit: str) -> str:
         return "" if unit.startswith("/dev/") else unit.rstrip("/")
     if not unit.endswith(".mount"):
         return ""
-    return "/" + ESCAPE.sub(lambda found: chr(int(found[1], 16)), unit.removesuffix(".mount").replace("-", "/"))
+    return "/" + unescape_name(unit.removesuffix(".mount"))

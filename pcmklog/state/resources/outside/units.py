@@ -11,6 +11,7 @@ from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.unit_names import NAMED_EVENTS, list_name_columns
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -33,11 +34,11 @@ where subject = 'resource' and contains(action, ':')
 """
 UNIT_STEPS = Query(
     requires="unit.starting | unit.started | unit.stopping | unit.failed",
-    sql="""
-select id, node, ts, kind, text, fields->>'unit' as unit, coalesce(fields->>'description', '') as description from event
+    sql=f"""
+select id, node, ts, kind, text, unit from {NAMED_EVENTS}
 where kind in ('unit.starting', 'unit.started', 'unit.stopping', 'unit.stopped', 'unit.deactivated', 'unit.failed')
-  and list_contains(?, fields->>'unit') and ts is not null and node is not null
-""",
+  and list_contains(?, unit) and ts is not null and node is not null
+""",  # noqa: S608 - of constants
 )
 
 
@@ -74,7 +75,7 @@ def list_units_of_agent(kind: str, agent: str) -> tuple[str, ...]:
 def index_unit_steps(store: Store) -> TimeIndex:
     """Return the starts, stops and failures that systemd logged of these units."""
     units = sorted({unit for names in map_units(store).values() for unit in names})
-    return TimeIndex(store.rows(UNIT_STEPS, units) if units else ())
+    return TimeIndex(store.rows(UNIT_STEPS, *list_name_columns(store), units) if units else ())
 
 
 @once

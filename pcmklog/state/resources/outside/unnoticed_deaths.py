@@ -12,6 +12,7 @@ from pcmklog.model import Event, Line
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.parsers.software.facts import list_agents
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.unit_names import CONTROLLED, NAMED_EVENTS, list_name_columns, name_event_unit
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
 from pcmklog.state.resources.outside.units import AGENTS, MAX_DEATHS, UNIT_CLASSES, find_unmanaged_deaths
@@ -30,7 +31,7 @@ SLACK_S = 1.0  # timestamps of whole seconds
 ENDS = ("unit.failed", "unit.deactivated", "unit.stopped")
 STARTS = ("unit.started", "unit.mounted")
 # The steps of each resource's unit, of its instances (`postgresql@15-main`), or of its mount.  An OCF agent starts its
-# program itself, so the unit of that name says nothing about it.  An older systemd logs a start by its description.
+# program itself, so the unit of that name says nothing about it.
 STEPS = rf"""
 with own as (
   select resource, regexp_replace(agent, '\.service$', '') || '.service' as unit from ({AGENTS})
@@ -40,14 +41,12 @@ with own as (
     join setting t on t.source = i.source and t.path = replace(i.path, '.id', '.type') and list_contains(?, t.value)
   where i.file in ('cib.xml', 'scheduler input') and i.path like 'primitive[%].id'
 ), step as (
-  select id, node, ts, kind, text,
+  select id, node, ts, kind, text, unit,
     exists (from event where kind = 'unit.started' and (fields->>'unit') is not null and ts is not null
-      and node is not null) as has_names,
-    coalesce(fields->>'unit',
-      regexp_extract(text, 'Cluster Controlled (\S+?)(?:\.service)?\.*$', 1) || '.service') as unit
-  from event
+      and node is not null) as has_names
+  from {NAMED_EVENTS}
   where kind in {(*ENDS, *STARTS, "unit.starting")} and ts is not null and node is not null
-    and not ends_with(coalesce(fields->>'unit', ''), '.scope')  -- one for each login
+    and not ends_with(unit, '.scope')  -- one for each login
 )
 select s.*, o.resource, false as is_instance from step s join own o using (unit)
 union all select s.*, o.resource, true from step s join own o on o.unit = regexp_replace(s.unit, '@.+\.', '.')
@@ -123,9 +122,9 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
         return [*_list_started_earlier(store)]
     last: dict[str, list[Event]] = {}
     for event in (one for one in store.events("unit.started", "unit.failed") if one.ts is not None):
-        unit = event.fields.get("unit", "")
+        unit = name_event_unit(store, event)
         if event.kind == "unit.started":
-            last[unit] = [event] if unit and "Cluster Controlled" in event.text else []
+            last[unit] = [event] if unit and CONTROLLED.search(event.text) else []
         elif last.get(unit) and last[unit][0].node == event.node:
             last[unit].append(event)
     told = {death.failed.id for death in find_unnoticed_deaths(store)} if newest else set()
@@ -164,7 +163,9 @@ def _list_started_earlier(store: Store) -> Iterator[tuple[Line, Event]]:
 
 @once
 def _group_steps(store: Store) -> Mapping[str, Sequence[Row]]:
-    return group_rows(store.rows(STEPS, UNIT_CLASSES, list_agents("mount")), "resource") if store.has(*ENDS) else {}
+    if not store.has(*ENDS):
+        return {}
+    return group_rows(store.rows(STEPS, UNIT_CLASSES, list_agents("mount"), *list_name_columns(store)), "resource")
 
 
 def _is_abandoned(store: Store, failed: Event) -> bool:

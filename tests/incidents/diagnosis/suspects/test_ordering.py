@@ -1,11 +1,19 @@
 """A unit that was late or gone is the cause only if a line ties it to the failure."""
 
+from dataclasses import replace
+
 import pytest
 
+from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
+from pcmklog.report.narrative.claims import word_unit
+from pcmklog.report.narrative.prose import spell
+from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.scenes import (
+    PROOF,
     SHOP,
     boot,
     fail_monitor,
+    make_subject,
     operate,
     shut_down,
     systemd,
@@ -17,9 +25,6 @@ from tests.support.diagnosis import line
 REFUSED = "widgetd[700]: cannot connect to 127.0.0.1:7000: Connection refused"
 NO_FILE = "widgetd[700]: cannot open /srv/my-shop/orders.db: No such file or directory"
 TIMED_OUT = "Timed Out after 20s"
-
-
-# ---------------------------------------------------------------------- whole logs
 
 
 def mentions(told, name):
@@ -39,8 +44,8 @@ def test_the_only_late_service_is_not_suspected_until_it_logs_the_port(tmp_path)
     lines = *operate(1010, "start", "error", REFUSED), *boot(1000, "Started Token store.")
     assert not mentions(tell(tmp_path / "silent", *lines), "Token store")
     told = tell(tmp_path / "told", *lines, line(1059, "tokend[9]: accepting on 127.0.0.1:7000"), unfilled=["unit"])
-    assert told.said("cause")[-1].startswith("Token store was not ready until 10:17:40")
-    assert "Look up the name of the unit" in told.steps
+    assert told.said("cause")[-1].startswith('the unit "Token store" was not ready until 10:17:40')
+    assert told.steps.index("Look up the name of the unit") < told.steps.index("<unit>")
 
 
 @pytest.mark.slow
@@ -56,6 +61,30 @@ def test_the_only_late_service_is_not_suspected_until_it_logs_the_port(tmp_path)
 )
 def test_a_late_unit_is_not_blamed(tmp_path, error, late, resources):
     assert not mentions(tell(tmp_path, *operate(1010, "start", "error", error), *late, resources=resources), "tokend")
+
+
+def test_a_unit_without_a_name_is_not_taken_for_the_failed_daemon():
+    step = UnitChange(1.0, "n2", "", "Studio network on eth1", "stopping", PROOF)
+    assert not is_of_cluster(step, replace(make_subject(), agent_name=""))
+
+
+def test_a_unit_without_a_name_is_quoted():
+    assert spell(word_unit("Render /run/a.pass")) == 'the unit "Render /run/a.pass"'
+
+
+ROUTES = "Starting Routes...", "Finished Routes."
+NO_ROUTE = "widgetd[700]: connect to 172.27.58.5 port 8080 failed: Network is unreachable"
+
+
+@pytest.mark.parametrize(("deleted", "is_dropped"), [("uplink", True), ("audit", False)])
+def test_a_deleted_job_belongs_to_the_description_whose_program_has_its_name(tmp_path, deleted, is_dropped):
+    cycle = f"Job {deleted}.service/start deleted to break ordering cycle starting with a.service/start"
+    by_hand = *systemd(1200, ROUTES[0]), line(1201, "uplink[9]: added 172.27.58.0/24"), *systemd(1201, ROUTES[1])
+    lines = *boot(1000, "Started cron.service."), *systemd(1001, cycle), *operate(1010, "start", "error", NO_ROUTE)
+    told = tell(tmp_path, *lines, *by_hand, unfilled=[] if is_dropped else ["unit"])
+    assert mentions(told, f"deleted the start job of {deleted}.service") is is_dropped
+    if not is_dropped:
+        assert told.steps.index("Look up the name") < told.steps.index("systemctl is-enabled <unit>")
 
 
 def test_a_stop_that_hangs_in_a_shutdown_blames_no_unit(tmp_path):

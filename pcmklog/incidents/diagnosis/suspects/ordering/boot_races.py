@@ -110,8 +110,10 @@ def _find_lateness(
 def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     """Return a unit that the boot did not start at all, if the log of that boot is complete."""
     store, boot = victim.failure.store, log.boot
-    if event := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.began + BOOT_S):
-        return LateUnit(tie, "dropped", event.ts or boot.began, event.id)
+    for name in _list_possible_names(tie):
+        if event := find_dropped_job(store, victim.node, name, boot.began - EARLY_S, boot.began + BOOT_S):
+            named = tie.unit._replace(step=tie.unit.step._replace(unit=name))
+            return LateUnit(tie._replace(unit=named), "dropped", event.ts or boot.began, event.id)
     is_tied = tie.is_shown or bool(victim.lacks)
     # A mount that a script or an agent makes has no start job in any boot.
     if boot.ended is None or not is_tied or tie.unit.step.unit.endswith(".mount"):
@@ -121,6 +123,16 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
     if _list_messages(victim, tie, boot.began, victim.at):  # it was started before the log began
         return None
     return LateUnit(tie, "not started", boot.began, log.event)
+
+
+def _list_possible_names(tie: Tie) -> list[str]:
+    """Return the name of a unit or, if that is unknown, the names of the programs that provided the missing thing.
+
+    systemd logs a deleted job only by name.  The unit that is missing from that boot may be known only by description.
+    """
+    if tie.unit.step.unit:
+        return [tie.unit.step.unit]
+    return sorted({f"{text.program}.service" for text in tie.texts if text.program})
 
 
 def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitChange) -> LateUnit | None:

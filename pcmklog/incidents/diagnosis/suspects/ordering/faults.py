@@ -32,6 +32,7 @@ ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that
 
 class _TieFields(TypedDict):
     unit: str
+    logged_as: str
     resource: str
     daemon: str
     thing: str
@@ -65,6 +66,7 @@ def _suspect_tied_units(failure: Failure) -> Suspect | None:
 def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
     return _TieFields(
         unit=tie.unit.step.name,
+        logged_as="" if tie.unit.key == tie.unit.step.name else tie.unit.key,
         resource=victim.name,
         daemon="" if victim.failure.is_operation else victim.daemon,
         thing=tie.provided_name if is_proven else "",
@@ -98,7 +100,7 @@ def _suspect_late(victim: Victim) -> Suspect | None:
     claims = [_claim_late(victim, unit, is_proven=is_proven) for unit in units]
     if not is_proven:
         return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
-    remedy = remedies.advise_on_late_unit(victim, units[0])
+    remedy = remedies.look_up_name_first(remedies.advise_on_late_unit(victim, units[0]))
     if claims[0].was_in_order_later:
         remedy = remedies.mention_later_order(remedy, "boot")
     return Suspect(PROVEN, claims, [remedy])
@@ -133,6 +135,7 @@ def _suspect_stopped(victim: Victim, shutdown: Phase) -> Suspect | None:
         return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
     step = units[0].tie.unit.step
     drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown"))
+    drop_in = remedies.look_up_name_first(drop_in)
     if claims[0].was_in_order_later:
         drop_in = remedies.mention_later_order(drop_in, "shutdown")
     steps = [drop_in] if victim.daemon == PACEMAKER else [*remedies.advise_on_cut_link(victim, drop_in)]

@@ -9,22 +9,24 @@ from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
+from pcmklog.incidents.diagnosis.suspects.ordering.remedies import look_up_name_first
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.unit_jobs import LONGEST_BOOT_S, UnitJob, select_jobs
+from pcmklog.state.host.boots.unit_names import describe_unit
+from pcmklog.state.host.boots.unit_order import COROSYNC
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 
 MIN_WAIT_S = 10.0  # for which a unit had been starting when the fencing was planned
 MINUTE_S = 60
-COROSYNC = ("corosync.service", "Corosync Cluster Engine")  # its name, or its description
 
 
 def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
     """Return the only unit that had long been starting at a time, and upon whose end Corosync was started."""
     last = {one.name: one for one in changes if one.ts <= at}
-    since = max((one.ts for one in last.values() if one.name.startswith(COROSYNC)), default=-inf)
+    since = max((one.ts for one in last.values() if one.unit == COROSYNC), default=-inf)
     pending = [one for one in last.values() if one.action == "starting" and since < one.ts <= at - MIN_WAIT_S]
     jobs = select_jobs([*pending, *(one for one in changes if one.ts > at)], "boot")
-    start = min((one.began for one in jobs if one.key.startswith(COROSYNC)), default=inf)
+    start = min((one.began for one in jobs if one.key == COROSYNC), default=inf)
     holders = [one for one in jobs if one.began < at and 0 <= start - one.done <= SLACK_S]
     return holders[0] if len(holders) == 1 else None
 
@@ -47,5 +49,5 @@ def list_slow_units(failure: Failure) -> Iterator[Suspect]:
     name, seconds = job.step.name, job.done - began
     claim = StartHeldUp(unit=name, seconds=seconds, **cite("inferred", job.step.proof, job.began, node))
     deadtime = f"{(ceil(seconds / MINUTE_S) + 1) * MINUTE_S}s"
-    values = {"node": node, "name": name, "unit": job.step.unit, "value": deadtime}
-    yield Suspect(PROVEN, [claim], [make_remedy("free-corosync-start", node, values)])
+    values = {"node": node, "name": describe_unit(name), "unit": job.step.unit, "value": deadtime}
+    yield Suspect(PROVEN, [claim], [look_up_name_first(make_remedy("free-corosync-start", node, values))])

@@ -9,6 +9,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.resources.waits import is_stop_unfinished
@@ -19,19 +20,17 @@ UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had t
 
 def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
     """Return the drop-in of an entry for a unit, unless that would close an ordering cycle."""
-    values = {
-        "unit": step.unit,
-        "name": step.name,
-        "daemon": victim.daemon,
-        "program": victim.name,
-        "node": victim.node,
-    }
+    values = {"unit": step.unit, "name": describe_unit(step.name), "node": victim.node}
+    values |= {"daemon": victim.daemon, "program": victim.name}
     remedy = make_remedy(entry, victim.failure.finding, values)
     if opposite := find_opposite_order(victim.failure.store, victim.node, step.unit, victim.daemon):
-        remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
-    if remedy.values["unit"]:
-        return remedy
-    return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
+        return replace(remedy, step=get_step("opposite-order"), values=opposite.values)
+    return remedy
+
+
+def look_up_name_first(remedy: Remedy) -> Remedy:
+    """Return a remedy that begins with the search for the name of its unit, if only the description is known."""
+    return remedy if remedy.values["unit"] else replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
 
 
 def choose_drop_in(victim: Victim, step: UnitChange, phase: str) -> str:
@@ -64,7 +63,11 @@ def advise_on_late_unit(victim: Victim, late: LateUnit) -> Remedy:
 
 def advise_on_candidates(victim: Victim, ties: Sequence[Tie]) -> Remedy:
     """Return how to find out whether one of some units is needed."""
-    values = {"names": listing(tie.unit.step.name for tie in ties), "program": victim.name, "node": victim.node}
+    values = {
+        "names": listing(describe_unit(tie.unit.step.name) for tie in ties),
+        "program": victim.name,
+        "node": victim.node,
+    }
     remedy = make_remedy("examine-units", f"units of {victim.node}", values | {"daemon": victim.daemon})
     return replace(remedy, is_addition=True)
 

@@ -20,6 +20,6 @@ def is_foreign(store: Store, unit: UnitChange, subject: Subject | None) -> bool:
 def is_of_cluster(unit: UnitChange, subject: Subject | None) -> bool:
     """Return whether a unit is the cluster's own, or the failed resource itself."""
     name = unit.unit.removesuffix(".service")
-    is_managed = unit.is_controlled or bool(subject and name == subject.agent_name)
+    is_managed = unit.is_controlled or bool(name and subject and name == subject.agent_name)
     is_stack = bool(daemons.get_role(name)) or not CLUSTER_UNITS.isdisjoint(re.findall(r"[a-z]+", unit.name.lower()))
     return is_managed or is_stack
