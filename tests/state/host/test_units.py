@@ -12,7 +12,7 @@ from tests.support.surroundings import NODES, NOON
 
 CASES = {
     "Starting queue.service - Queue - the fast one...": ("queue.service", "Queue - the fast one", "starting", False),
-    "Started Queue - the fast one.": ("", "Queue - the fast one", "started", False),
+    "Started Queue - the fast one.": ("queue.service", "Queue - the fast one", "started", False),
     "Stopping queue.service...": ("queue.service", "", "stopping", False),
     "Stopped Cluster Controlled queue.": ("queue.service", "Cluster Controlled queue", "stopped", False),
     "Reloading Queue.": ("", "Queue", "reloading", False),
