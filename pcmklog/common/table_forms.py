@@ -336,6 +336,8 @@ FORMS: dict[str, Form] = {
     "state/recoveries.toml": Keys(recovery=Keys("kinds then same text")),
     "state/releases/compatibility.toml": Keys(
         corosync=Keys("since transports encrypted ciphers source"),
+        corosync_build=Keys("since feature requires_encryption transports source"),
+        encryption_reload=Keys("since source"),
         pacemaker=Keys("since oldest_peer via source"),
         remote=Keys("since hosts source"),
         feature_set=Keys("third_number_ignored_since source", first=WORDS),

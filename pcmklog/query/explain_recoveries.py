@@ -54,14 +54,18 @@ def _describe_guide(name: str, guide: Mapping[str, Any], shell: str | None) -> I
         status = "tested", guide["tested"]
     else:
         status = "untested", f"{NOT_PLAYED} {SYSV_SPELLING if init else SPELLING}"
-    steps = _list_steps(guide["steps"], "step {number}", shell, init)
+    stack = stacks[0] if len(stacks) == 1 else None  # a guide for one stack omits the commands of the others
+    steps = _list_steps(guide["steps"], "step {number}", shell, init, stack)
     yield f"{name}: {guide['title']}", [status, ("only if", guide["safe_if"]), *steps]
     if "way_back" in guide:
-        yield WAY_BACK, [*_list_steps(guide["way_back"], "undo {number}", shell, init)]
+        yield WAY_BACK, [*_list_steps(guide["way_back"], "undo {number}", shell, init, stack)]
 
 
-def _list_steps(template: str, label: str, shell: str | None, init: str | None = None) -> Iterator[Row]:
-    for number, step in enumerate(render_steps(template, Environment().with_facts(shell=shell, init=init)), 1):
+def _list_steps(
+    template: str, label: str, shell: str | None, init: str | None = None, stack: str | None = None
+) -> Iterator[Row]:
+    environment = Environment().with_facts(shell=shell, init=init, stack=stack)
+    for number, step in enumerate(render_steps(template, environment), 1):
         for at, line in enumerate(state_goals(step).text.splitlines()):
             yield "" if at else label.format(number=number), line.strip()
 

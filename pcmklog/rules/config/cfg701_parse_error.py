@@ -6,6 +6,9 @@ transport, a missing or short key, or quorum settings that contradict each other
 configuration) or 7 (key in 1.x) if nothing else was logged. Also a file in the bundle that Corosync 3 would refuse at
 its next startup. Names are CFG702, node ids CFG703, permissions CFG706, an old `config_version` CFG704.
 
+The default build of Corosync 3.2 also refuses a configuration without encryption, and the transports udp and udpu.
+All nodes must then change together; see `pcmklog explain enable-encryption` and `pcmklog explain switch-to-knet`.
+
 ## Why it matters
 The node runs no resources: Corosync does not start, and Pacemaker needs it.
 
@@ -26,6 +29,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.config._builds import blame_build, is_still_separated
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.sequences.failed_starts import find_failed_start
@@ -102,11 +106,12 @@ def parse_error(store: Store) -> Iterator[Finding]:
             )
         if key_error := next(filter(_is_about_key, group), None):
             finding = _advise_on_key(finding, key_error)
+        finding = blame_build(store, finding, first)
         mended = add_recovery(store, finding, [first])
         is_over = mended is not finding and not find_failed_start(store, first.node or "")
-        yield (
-            replace(mended, advice=get_advice("CFG701", "started-since")) if is_over and not finding.variant else mended
-        )
+        if is_over and finding.variant != "unresolved" and not is_still_separated(store, first.node):
+            mended = replace(mended, advice=get_advice("CFG701", "started-since"))
+        yield mended
     yield from _broken_files(store, told)
 
 

@@ -6,7 +6,8 @@ encryption, timeouts, addresses, ids, quorum settings and service blocks. Settin
 and order are ignored. If the files do not differ, messages about another configuration are used: `config_version`,
 cluster name, addresses, `compatibility`, or packets without encryption. A node that has been alone since a start,
 beside a peer that ran on, is named as the one with the wrong file. So is a node that started under a name by which the
-cluster does not know it, as happens when the sample corosync.conf of a package replaces the real file.
+cluster does not know it, as happens when the sample corosync.conf of a package replaces the real file. Equal files can
+also have different effects, because the default build of Corosync 3.2 always encrypts and earlier versions do not.
 
 ## Why it matters
 Nodes may not see each other (encryption, addresses), drop out of the cluster (timeouts), or form two groups that both
@@ -34,6 +35,7 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.config._builds import report_split
 from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -41,10 +43,12 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership, find_unseen_fencing
 from pcmklog.state.membership.tenures import date_removals
+from pcmklog.state.membership.unreadable_packets import IS_UNENCRYPTED
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.misnamed import MisnamedRun, find_misnamed_run, list_misnamed_runs
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.stacks import PLUGIN
+from pcmklog.state.releases import builds
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.state.sequences.failed_starts import find_last_words, is_file_refused
@@ -71,14 +75,13 @@ where node is not null and kind in ('totem.config_differs', 'cman.node_conflict'
 order by ts nulls first, id
 """,
 )
-# A packet that is too short for the checksum that every packet of this node has, or for its encryption.
 PLAIN = Query(
     requires="knet.packet_invalid | knet.decrypt_failed",
-    sql="""
+    sql=f"""
 select node, min(ts) as ts, max(ts) as until, list(id order by ts, id) as ids from event
-where kind = 'knet.packet_invalid' or (kind = 'knet.decrypt_failed' and try_cast(fields->>'size' as integer) <= 40)
+where {IS_UNENCRYPTED}
 group by node order by ts nulls first, node
-""",
+""",  # noqa: S608 (the condition is a constant)
 )
 MODES = Query(
     requires="corosync.sync_mode",
@@ -99,12 +102,18 @@ NOT_RELOADED = ("crypto_", "secauth", "transport", "addr", "quorum.provider")
 )
 def config_differs(store: Store) -> Iterator[Finding]:
     """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
+    if splits := builds.list_encryption_splits(store):
+        # A comparison would advise copying the file of the unencrypted nodes, with which these nodes cannot join.
+        yield from (report_split(store, split) for split in splits)
+        return
     for kind in ("corosync.conf", "cluster.conf"):
         files = [file for file in config_files.read_files(store, kind) if not is_file_refused(store, file)]
         files = [file for file in files if file.node not in date_removals(store)]
         own = {file.node: read_shared_settings(file) for file in files if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
         different = [key for key in keys if len({get_shared_value(facts, key) for facts in own.values()}) > 1]
+        if _is_encryption_equal_by_default(store, files):
+            different = [key for key in different if key not in builds.ENCRYPTION_SETTINGS]
         if len(own) > 1 and different:
             finding = _finding(store, kind, own, different)
             if kind == "corosync.conf":
@@ -117,6 +126,12 @@ def config_differs(store: Store) -> Iterator[Finding]:
             return
     yield from _said(store)
     yield from _report_wrong_names(store)
+
+
+def _is_encryption_equal_by_default(store: Store, files: list[config_files.ConfigFile]) -> bool:
+    """Return whether a build that encrypts by default makes files with different settings select the same cipher."""
+    has_new_default = any(builds.requires_encryption(store, file.node) for file in files)
+    return has_new_default and len({builds.read_encryption(store, file) for file in files}) == 1
 
 
 def _said(store: Store) -> Iterator[Finding]:

@@ -15,8 +15,8 @@ cluster.
    @show-udp-counters on=each
 2. [reads] Test the MTU between the nodes (1472 for an MTU of 1500):
    @test-mtu
-3. [reads] With multicast, check IGMP snooping on the switch. For a change to `transport: knet` or `udpu`, see
-   `pcmklog explain restart-all-nodes`.
+3. [reads] With multicast, check IGMP snooping on the switch. For a change to `transport: knet` (`udpu` before
+   Corosync 3), see `pcmklog explain restart-all-nodes`.
 4. [changes] If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
 """
 

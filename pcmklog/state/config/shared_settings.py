@@ -14,7 +14,8 @@ MATTERS = re.compile(
     r"|cluster\.(?:name|config_version|cman\.(?!nodename)\w+|totem\.\w+|multicast\.addr|quorumd\.\w+)"
     r"|cluster\.clusternodes\.clusternode\[\d+\]\.(?:name|nodeid|votes)"
 )
-# What Corosync takes where the key is missing: 3.x has no encryption, `secauth` is on in 1.x and 2.x.
+# What Corosync takes where the key is missing: 3.0 and 3.1 have no encryption, `secauth` is on in 1.x and 2.x.
+# In 3.2 the encryption depends on the build; see state/releases/builds.py.
 DEFAULTS = {
     "crypto_cipher": "none",
     "crypto_hash": "none",

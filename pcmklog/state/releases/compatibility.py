@@ -1,6 +1,6 @@
 """What can run together, according to `compatibility.toml`.  Releases are texts such as `2.1.5` or `2.1.5-9.el8`."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cache
 from typing import Any, Literal, NamedTuple
 
@@ -101,14 +101,43 @@ def find_request(name: str) -> Request | None:
     return Request(name, entry["since"], entry.get("from_peer", False)) if entry else None
 
 
-def list_lost_settings(old: str, new: str, transport: str | None, cipher: str | None) -> Iterator[str]:
-    """Yield the settings of corosync.conf that do not carry over to a newer release; None is a setting left out."""
+def has_knet(release: str) -> bool:
+    """Return whether a release of Corosync has the transport knet."""
+    return "knet" in _find_entry("corosync", release)["transports"]
+
+
+def is_encryption_required(features: Collection[str]) -> bool:
+    """Return whether a build of Corosync with these features cannot run without encryption."""
+    return any(build.get("requires_encryption") for build in _list_builds(features))
+
+
+def can_reload_encryption(release: str) -> bool:
+    """Return whether a release of Corosync can switch encryption on while it is running."""
+    return _parse(release) >= _parse(load_table()["encryption_reload"][0]["since"])
+
+
+def list_lost_settings(
+    old: str, new: str, transport: str | None, cipher: str | None, features: Collection[str] = ()
+) -> Iterator[str]:
+    """Yield the settings of corosync.conf that do not carry over to a newer release, built with these `features`.
+
+    None is a setting that is left out.
+    """
     before, after = _find_entry("corosync", old), _find_entry("corosync", new)
+    for build in _list_builds(features):
+        after = after | build
     kept = transport or after["transports"][0]
     if kept not in after["transports"] or kept != (transport or before["transports"][0]):
         yield "transport"
-    if cipher not in (None, "none") and (cipher not in after["ciphers"] or kept not in after["encrypted"]):
+    if cipher == "none":
+        if after.get("requires_encryption"):
+            yield "crypto_cipher"
+    elif cipher and (cipher not in after["ciphers"] or kept not in after["encrypted"]):
         yield "crypto_cipher"
+
+
+def _list_builds(features: Collection[str]) -> list[dict[str, Any]]:
+    return [build for build in load_table()["corosync_build"] if build["feature"] in features]
 
 
 def _find_entry(section: str, release: str) -> dict[str, Any]:

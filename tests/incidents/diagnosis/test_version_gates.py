@@ -22,6 +22,7 @@ NOT_CONVERTED = (
     "validate with any schema from unknown to pacemaker-3.9"
 )
 INVALID_NAME = "Entity: line 1: element cib: Relax-NG validity error : Invalid attribute validate-with for element cib"
+ENFORCES_ENCRYPTION = COROSYNC + "[MAIN  ] Corosync built-in features: enforce_encryption without_udpu systemd"
 EXECUTOR_REFUSED = CONTROLLER + "Executor protocol version mismatch between client (1.1) and server (1.0)"
 
 
@@ -144,6 +145,19 @@ REFUSALS = {
     "totem-version-setting": (
         COROSYNC + "[MAIN  ] parse error in config: This totem parser can only parse version 2 configurations.",
         "does not set version: 2",
+    ),
+    "encryption-required": (
+        COROSYNC + "[MAIN  ] corosync is compiled to require enabled encryption",
+        "on n1 requires encryption",
+    ),
+    "knet-required": (COROSYNC + "[MAIN  ] Invalid transport type. Should be knet", "only the transport knet"),
+    "key-required": (
+        [ENFORCES_ENCRYPTION, COROSYNC + "[MAIN  ] Could not open /etc/corosync/authkey: No such file or directory"],
+        "the key /etc/corosync/authkey did not exist",
+    ),
+    "encryption-default": (
+        [ENFORCES_ENCRYPTION, COROSYNC + "[KNET  ] nsscrypto: Incorrect packet size."],
+        "encryption was off on another node",
     ),
     "config-version": (
         COROSYNC + "[CMAP  ] Received config version (7) is different than my config version (6)! Exiting",

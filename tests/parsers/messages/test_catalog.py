@@ -271,3 +271,17 @@ def test_the_wordings_of_current_storage_software_are_known(line, kind):
 
 def test_a_message_with_an_invalid_byte_is_looked_up_like_any_other():
     assert CATALOG.find(b"an unknown m\xffssage".decode("utf-8", "surrogateescape")) is None
+
+
+@pytest.mark.parametrize(
+    ("emitter", "name", "kind"),
+    [
+        ("pacemakerd", "launcher", "pacemakerd.ready"),
+        ("pacemaker-attrd", "attribute manager", "daemon.ready"),
+        ("pacemaker-execd", "executor", "daemon.ready"),
+        ("pacemaker-remoted", "executor", "remote.ready"),
+    ],
+)
+def test_the_readiness_messages_of_pacemaker_304_are_recognised(emitter, name, kind):
+    found = CATALOG.find(f"Pacemaker {name} successfully started and accepting connections", emitter)
+    assert found[0].kind == kind

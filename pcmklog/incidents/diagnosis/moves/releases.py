@@ -25,9 +25,8 @@ from pcmklog.incidents.failures.successes import list_joins
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import list_ancestors
-from pcmklog.state.config import config_files
 from pcmklog.state.nodes.run_index import find_running_pacemaker
-from pcmklog.state.releases import compatibility
+from pcmklog.state.releases import builds, compatibility
 from pcmklog.state.releases.actions import RECENT_S
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
 from pcmklog.state.releases.gates import Refusal, find_refusal
@@ -273,11 +272,10 @@ def _plan_upgrade(store: Store, mismatch: Mismatch) -> Iterator[Remedy]:
     if mismatch.product == "pacemaker":
         if via := compatibility.list_intermediate_releases(oldest.release, newest.release):
             yield make_remedy("upgrade-in-steps", "intermediate releases", values | {"via": ", then to ".join(via)})
-    elif file := next(
-        (one for one in config_files.read_files(store, "corosync.conf") if one.node == oldest.node), None
-    ):
+    elif file := builds.find_file(store, oldest.node):
         transport, cipher = (file.get(f"totem.{name}", "").lower() or None for name in ("transport", "crypto_cipher"))
-        if lost := [*compatibility.list_lost_settings(oldest.release, newest.release, transport, cipher)]:
+        features = builds.list_features(store, newest.node)
+        if lost := [*compatibility.list_lost_settings(oldest.release, newest.release, transport, cipher, features)]:
             yield make_remedy("carry-over-settings", "corosync.conf", values | {"settings": listing(lost)})
 
 

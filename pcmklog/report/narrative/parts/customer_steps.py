@@ -31,12 +31,14 @@ class Guide(NamedTuple):
     """A procedure for the end of a post-mortem.
 
     The `conditions` are sentences that must be true before it is followed.  The `steps` have the form of those of a
-    plan, and may refer to each other by number, so they must be numbered from 1.
+    plan, and may refer to each other by number, so they must be numbered from 1.  `tested` says how the steps were
+    tested, and is empty if they were not.
     """
 
     title: str
     conditions: str
     steps: list[str]
+    tested: str
 
 
 @cache
@@ -97,7 +99,7 @@ def _read_environment(report: Report) -> Environment:
 
 def _write_guide(name: str, environment: Environment) -> Guide:
     guide = load_guides()[name]
-    return Guide(guide["title"], guide["safe_if"], _render(guide["steps"], environment))
+    return Guide(guide["title"], guide["safe_if"], _render(guide["steps"], environment), guide.get("tested", ""))
 
 
 def _render(template: str, environment: Environment) -> list[str]:

@@ -24,6 +24,6 @@ def _list_steps(postmortem: Postmortem) -> Iterator[str]:
 
 
 def _write_guide(writer: Writer, guide: Guide) -> list[Block]:
-    caution = make_paragraphs(plain(UNTESTED), tone="warning")
+    caution = make_paragraphs(plain(guide.tested or UNTESTED), tone="warning")
     steps = Items([writer.write_step(step) for step in guide.steps], first_number=1)
     return make_section(f"Procedure: {guide.title}", [*caution, *writer.write_step(guide.conditions), steps])

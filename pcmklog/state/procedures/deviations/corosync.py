@@ -7,7 +7,7 @@ from math import inf
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.membership.isolation import find_isolation
-from pcmklog.state.membership.unreadable_packets import list_unreadable_packets
+from pcmklog.state.membership.unreadable_packets import list_packets_of_other_key
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
@@ -172,7 +172,7 @@ def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
     copies = list_commands(store, "key-copied", key.began, key.began + LOADING_S)
     reached = {key.command.node, *(word for copy in copies for word in WORD.findall(copy.subject))}
     stale = [node for node in members if _runs_with_older_file(store, node, key.ts)]
-    if stale and reached.issuperset(members) and list_unreadable_packets(store):
+    if stale and reached.issuperset(members) and list_packets_of_other_key(store):
         yield Misstep("key-not-reloaded", key.ts, key.proof, {"behind": listing(stale), "node": stale[0]})
 
 
@@ -184,7 +184,7 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     if keys[0].command and not inspection.work.select("all-stopped"):
         return  # the command itself is the cause on its node
     proof = next(
-        (event.id for event in list_unreadable_packets(store) if (event.ts or 0.0) >= keys[0].ts - SETTLING_S), None
+        (event.id for event in list_packets_of_other_key(store) if (event.ts or 0.0) >= keys[0].ts - SETTLING_S), None
     )
     members = sorted(node.name for node in store.table("node") if node.name not in inspection.removed)
     alone = [node for node in members if find_isolation(store, node, inf)]

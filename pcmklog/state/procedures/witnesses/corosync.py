@@ -11,7 +11,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.membership.isolation import find_isolation
-from pcmklog.state.membership.unreadable_packets import list_unreadable_packets
+from pcmklog.state.membership.unreadable_packets import list_packets_of_other_key, list_unreadable_packets
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
@@ -118,7 +118,7 @@ def _infer_key(store: Store, node_steps: Sequence[WorkStep], edits: Sequence[Wor
 
     A reboot can change much else.
     """
-    first = next(iter(list_unreadable_packets(store)), None)
+    first = next(iter(list_packets_of_other_key(store)), None)
     if first is None or first.ts is None or edits or store.has("totem.crypto_changed"):
         return
     files = map_last_files(store)
