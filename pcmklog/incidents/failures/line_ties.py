@@ -13,6 +13,7 @@ from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names
+from pcmklog.state.host.boots.unit_names import CONTROLLED
 from pcmklog.state.host.logs.lines import LogLine, add_earlier_lines, read_lines
 from pcmklog.state.host.logs.programs import is_kind, name_program
 from pcmklog.state.nodes.absences import list_loss_times
@@ -28,7 +29,7 @@ AGENT = compile_lazily(
     r"(?P<agent>[\w.-]+)\((?P<resource>[^()]+)\)|(?P<owner>.+)_(?:start|stop|monitor|[a-z]+mote)_\d+"
 )
 """The name under which an agent logs, or under which its output is passed on."""
-CONTROLLED_UNIT = compile_lazily(r"(?:Start(?:ing|ed)|Failed to start) .{0,200}?Cluster Controlled ([\w@:.\\-]*\w)")
+UNIT_STARTS = ("Starting ", "Started ", "Failed to start ")
 """Pacemaker gives this description to the units that it starts (lib/services/systemd.c)."""
 FILE_SYSTEM_DRIVER = compile_lazily(r"(?i)(?:\[[ \d.]+\] )?(?:gfs2:|ocfs2:|XFS \(|EXT[34]-fs )")
 FAILED_LAUNCH = "Unable to execute "
@@ -107,8 +108,8 @@ class TieFinder:
         """Return the agent that logs for the resource, or else the only unit that the cluster started in the run."""
         logged = filter(None, map(AGENT.fullmatch, {line.program for line in self._lines}))
         agents = {one["agent"] for one in logged if one["agent"] and strip_instance(one["resource"]) in self._resources}
-        starts = (line for line in self._lines if line.program == "systemd" and line.ts >= self._subject.began)
-        units = {found[1] for line in starts if (found := CONTROLLED_UNIT.match(line.message))}
+        jobs = (line.message for line in self._lines if line.program == "systemd" and line.ts >= self._subject.began)
+        units = {found[1] for job in jobs if job.startswith(UNIT_STARTS) and (found := CONTROLLED.search(job))}
         return agents or (units if len(units) == 1 and self._subject.finding.operation == "start" else set())
 
     def _is_of_driver(self, line: LogLine) -> bool:

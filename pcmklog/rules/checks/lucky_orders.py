@@ -19,6 +19,7 @@ from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.checks.start_programs import find_start_programs
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
 from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
 from pcmklog.state.placement.needs import list_provided
@@ -100,12 +101,13 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
     races = {name: _find_race_of(name, others, pacemaker, spans) for name in {name for _, _, name in ties}}
     for resource, parameter, name in ties:
         if (race := races[name]) and not _is_settled(store, race.step, name):
-            yield resource, f"{resource.id} refers to {race.step.name} in {parameter}", race
+            yield resource, f"{resource.id} refers to {describe_unit(race.step.name)} in {parameter}", race
     for resource in setup.primitives if units and others and any(spans) else ():
         for name in sorted(find_start_programs(store, changes, units.get(resource.id, ()))):
             race = _find_race_of(name, others, pacemaker, spans)
             if race and not _is_settled(store, race.step, name):
-                tie = f"{resource.id} seems to use {race.step.name}: the program {name} logs during its starts"
+                unit = describe_unit(race.step.name)
+                tie = f"{resource.id} seems to use {unit}: the program {name} logs during its starts"
                 yield resource, tie, race
 
 

@@ -7,6 +7,7 @@ from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap
 from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.outside.units import map_units
@@ -37,7 +38,7 @@ def _make_trap(missed: MissedOrder, *, has_held: bool) -> Trap:
         else "The bundle shows no drop-in that orders the two, so the next reboot may fail in the same way."
     )
     text = (
-        f"{missed.resource} {needs} {missed.unit}, which {what} in a {missed.phase} of {missed.node} "
+        f"{missed.resource} {needs} {describe_unit(missed.unit)}, which {what} in a {missed.phase} of {missed.node} "
         f"({day(missed.ts)} {clock(missed.ts)}). {outlook}"
     )
     values = {"unit": missed.unit if UNIT_NAME.fullmatch(missed.unit) else "", "resource": missed.resource}
@@ -55,7 +56,7 @@ def _has_held_since(store: Store, missed: MissedOrder) -> bool:
     phases = (find_phase(store, missed.node, ts) for ts in times)
     phase = next((one for one in phases if one and one.kind == missed.phase and one != failed), None)
     jobs = read_unit_jobs(store, phase) if phase else []
-    needed = next((one for one in jobs if missed.unit in (one.key, one.step.name)), None)
+    needed = next((one for one in jobs if one.key == missed.unit), None)
     stack = next((one for one in jobs if identify_unit(one.key) == daemon), None)
     return bool(needed and stack and _is_in_order(needed, stack, missed.phase))
 

@@ -42,6 +42,7 @@ from pcmklog.state.divergence.missed_starts import (
 )
 from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -202,7 +203,7 @@ def _add_omission(store: Store, finding: Finding) -> Finding:
 
 
 def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Finding:
-    units = listing(change.name for change in awaited)
+    units = listing(describe_unit(change.name) for change in awaited)
     return replace(
         finding,
         title=f"{lead}. systemd was still waiting for {units}, which began to start at {clock(awaited[0].ts)}.",

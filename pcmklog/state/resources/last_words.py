@@ -1,10 +1,11 @@
 """Find the line with which a service ended: before the monitor that failed, or while no monitor watched it."""
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from pcmklog.parsers import daemons
 from pcmklog.parsers.software.facts import find_software, list_other_names
+from pcmklog.state.host.boots.unit_names import insert_unit_name, map_descriptions
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 
@@ -39,7 +40,7 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
     if not (stems := sorted(words - COMMON_WORDS)):
         return None
     name = re.compile(rf"(?<![a-z])(?:{'|'.join(stems)})", re.IGNORECASE)
-    programs = list_programs(names)
+    programs, units = list_programs(names), map_descriptions(store, node)
     opened: set[int | None] = set()
     lines = read_lines(store, node, since - SESSION_S, until)
     for place, line in enumerate(lines):
@@ -52,16 +53,18 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
             if session:
                 if line.pid not in opened and name.match(session[2]):
                     return line
-            elif ENDING.search(line.message) and name.search(line.message if _reports(line) else line.program):
-                return _find_begin_of_end(line, lines[:place])
+            elif ENDING.search(line.message):
+                subject = insert_unit_name(line.message, units) if _reports(line) else line.program
+                if name.search(subject):
+                    return _find_begin_of_end(line, lines[:place], units)
     return None
 
 
-def _find_begin_of_end(end: LogLine, earlier: Sequence[LogLine]) -> LogLine:
+def _find_begin_of_end(end: LogLine, earlier: Sequence[LogLine], units: Mapping[str, str]) -> LogLine:
     """Return the line with which the end of a unit began: no monitor fails while a unit is still stopping."""
-    unit = UNIT.search(end.message) if end.program == "systemd" else None
+    unit = UNIT.search(insert_unit_name(end.message, units)) if end.program == "systemd" else None
     own = (one for one in reversed(earlier) if (one.node, one.program) == (end.node, "systemd"))
-    for line in (one for one in own if unit and unit[0] in UNIT.findall(one.message)):
+    for line in (one for one in own if unit and unit[0] in UNIT.findall(insert_unit_name(one.message, units))):
         if line.message.startswith(("Starting ", "Started ")):
             break
         end = line if UNIT_ENDING.search(line.message) else end
@@ -74,12 +77,17 @@ def list_programs(agents: Iterable[str]) -> set[str]:
     return names | list_other_names(names)
 
 
-def find_final_stop(lines: Iterable[LogLine], programs: Collection[str], unit: str = "") -> LogLine | None:
-    """Return the line with which a service was stopped, if none of the later ones shows it alive."""
+def find_final_stop(
+    lines: Iterable[LogLine], programs: Collection[str], unit: str, units: Mapping[str, str]
+) -> LogLine | None:
+    """Return the line with which a service was stopped, if none of the later ones shows it alive.
+
+    `units` has the unit of each description in these lines.
+    """
     end = None
     for line in lines:
         text, is_own = line.message, line.program.lower() in programs
-        of_unit = bool(unit) and line.program == "systemd" and unit in re.split(r"[\s:]", text)
+        of_unit = bool(unit) and line.program == "systemd" and unit in re.split(r"[\s:]", insert_unit_name(text, units))
         if _is_stop_command(line, programs) or (is_own and SHUTDOWN.search(text)) or (of_unit and ENDING.search(text)):
             end = end or line
         elif end:

@@ -8,6 +8,7 @@ from pcmklog.state.host.boots.dependencies import list_stop_dependencies
 from pcmklog.state.host.boots.unit_hosts import list_unit_hosts
 from pcmklog.state.host.boots.unit_names import KnownDescriptions, map_descriptions
 from pcmklog.state.host.boots.units import read_changes_of_units, read_unit_changes
+from pcmklog.state.resources.last_words import find_last_words
 from pcmklog.state.resources.outside.actions import find_outside_stop
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.diagnosis import line
@@ -18,7 +19,11 @@ FAILED = "{}: Failed with result 'exit-code'."
 # Each case has a description, the name that must be found for it, and the messages of one second on n1.
 CASES = [
     ("Clean stop", "clean.service", [ENDED.format("clean.service"), "Stopped Clean stop."]),
-    ("Failed stop", "stuck.service", [FAILED.format("stuck.service"), "Stopped Failed stop."]),
+    (
+        "Failed stop",
+        "stuck.service",
+        ["Stopping Failed stop...", FAILED.format("stuck.service"), "Stopped Failed stop."],
+    ),
     ("New failure", "new.service", [FAILED.format("new.service"), "Failed to start New failure."]),
     ("Old failure", "old.service", ["Failed to start Old failure.", "Unit old.service entered failed state."]),
     ("Two failures", "", [FAILED.format("a.service"), "Failed to start Two failures.", FAILED.format("b.service")]),
@@ -97,6 +102,10 @@ def test_a_peer_gives_the_name_only_if_nothing_contradicts_it(descriptions, unit
 
 def test_a_node_that_logged_only_the_description_has_run_the_unit(store):
     assert list_unit_hosts(store, "db.service") == {"n1", "n2"}
+
+
+def test_the_end_of_a_service_begins_with_a_line_that_has_only_its_description(store):
+    assert find_last_words(store, "n1", ["stuck"], 0.0, 4e9).message == "Stopping Failed stop..."
 
 
 def test_a_stop_by_description_is_outside_the_cluster_and_has_its_dependency(store):

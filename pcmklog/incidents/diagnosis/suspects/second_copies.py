@@ -21,7 +21,6 @@ from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -109,11 +108,9 @@ def _list_boot_settings(case: Case, copy: SecondCopy, starter: Starter, thing: s
         yield "", state.proof
     unit = name_mount(thing) if thing.startswith("/") else f"{thing}.service"
     changes = read_unit_changes(case.store, copy.node, copy.since, copy.ts + STOP_S, with_mounts=True)
-    # An older systemd starts a unit by its description, and names it only when the cluster stops that copy.
-    names = {unit, thing, *(job.key for job in select_jobs(changes, "shutdown") if job.step.unit == unit)}
     booted = min(copy.ts, copy.boot.ended) if copy.boot else copy.ts
     yield from (
-        ("", one.proof) for one in changes if one.action == "started" and one.name in names and one.ts <= booted
+        ("", one.proof) for one in changes if one.action == "started" and one.name in (unit, thing) and one.ts <= booted
     )
 
 

@@ -83,6 +83,17 @@ def map_descriptions(store: Store, node: str) -> dict[str, str]:
     return {parse_label(label)[1]: unit for (own, label), unit in map_unit_names(store).items() if own == node}
 
 
+def insert_unit_name(message: str, names: Mapping[str, str]) -> str:
+    """Return a message about a job as systemd words it with both names.  It is for matching, and must not be quoted.
+
+    >>> insert_unit_name("Stopping Orders API...", {"Orders API": "api.service"})
+    'Stopping api.service - Orders API...'
+    """
+    verb, _, label = message.partition(" ")
+    unit = names.get(label.rstrip("."))
+    return f"{verb} {unit} - {label}" if unit else message
+
+
 def describe_unit(name: str) -> str:
     """Return how a text refers to a unit: by its name, or else with its description in quotation marks."""
     return name if UNIT_NAME.fullmatch(name) else f'the unit "{name}"'

@@ -11,7 +11,7 @@ from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.host.boots.unit_names import NAMED_EVENTS, list_name_columns
+from pcmklog.state.host.boots.unit_names import NAMED_EVENTS, list_name_columns, map_descriptions
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -128,9 +128,8 @@ def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:
         lines = read_lines(
             store, node, end - MAX_SEARCH_S, end + MAX_SEARCH_S, skipped_formats=("pacemaker", "corosync")
         )
-        line = find_final_stop(
-            (one for one in lines if one.node == node and (not last or one.ts > last.ts)), programs, unit
-        )
+        later = (line for line in lines if line.node == node and (not last or line.ts > last.ts))
+        line = find_final_stop(later, programs, unit, map_descriptions(store, node))
         if line and not find_host_shutdown(store, node, line.ts) and not find_coverage(store).list_gaps(node, line.ts):
             stop = make_row(id=line.proof, ts=line.ts, node=node, unit=unit or agent)
             yield UnitDeath(name, stop, None, is_stop=True, last_words=None if line.program == "sudo" else line)
