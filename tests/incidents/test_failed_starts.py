@@ -56,7 +56,7 @@ def fail_children(message, *names):
     ("lines", "said"),
     [
         (BOOT + UP + DONE, "were not started at boot on n1"),
-        (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waiting for Wait for the SAN"),
+        (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waiting for the unit .Wait for the SAN."),
         (BOOT + UP + "01.1 systemd[1]: Reached target Network is Online.\n" + DONE, "because .* an ordering cycle"),
         (PACEMAKER.partition("00.6")[0] + UNSUPPORTED, "did not complete its startup on n1 because .*cman"),
         (
