@@ -43,3 +43,12 @@ def test_a_held_unmount_is_an_error_if_a_start_waited_for_it(tmp_path, lines, se
     done = 149, "n1", "Filesystem(db)[7]: INFO: unmounted /srv successfully"
     findings = examine_shop(tmp_path, *lines, (111, "n1", refusal), (130, "n1", refusal), done).findings
     assert [one.severity for one in findings if one.code == "ORD115"] == [severity]
+
+
+@pytest.mark.slow
+def test_a_slow_stop_of_a_unit_without_a_name_widens_the_beginning(tmp_path):
+    store = examine_shop(
+        tmp_path, *MOVE, (108, "n1", "systemd: Stopping A web server..."), more={"n2/cib.xml": WITH_UNIT}
+    ).store
+    outage = list_outages(store)[0]
+    assert outage.latest - outage.began == 8

@@ -347,6 +347,11 @@ class Concern:
                     found.setdefault((line.program, shape_line(line)), []).append(line.ts)
         return found
 
+    def _may_precede(self, line: LogLine, began: float) -> bool:
+        """Return whether a line may be older than a good run, which can begin in the same second as the failure."""
+        is_in_second_of_failure = line.node == self._finding.node and line.ts == self._failed // 1
+        return line.ts < began or is_in_second_of_failure
+
     @cached_property
     def _usual(self) -> Routine:
         if is_excerpt(self._store):
@@ -355,7 +360,7 @@ class Concern:
             line
             for place, began, ended in self.subject.good_runs
             for line in read_tied_range(self._store, self.subject, place, began - ROUNDING_S, ended)
-            if line.ts >= began or not reports_trouble(line)  # a failure may have come just before
+            if not (reports_trouble(line) and self._may_precede(line, began))  # a failure may have come just before
         ]
         shapes = {*map(shape_line, (*good, *self._good_monitor_lines))}
         quiet = {*map(shape_line, self._list_quiet())}

@@ -254,9 +254,11 @@ def number_findings(findings: Sequence[Finding]) -> list[Finding]:
     return [replace(finding, id=f"f{n}") for n, finding in enumerate(sorted(findings, key=make_sort_key), 1)]
 
 
-def make_sort_key(finding: Finding) -> tuple[bool, float, int, str, str]:
+def make_sort_key(finding: Finding) -> tuple[bool, float, int, str, bool, str]:
     """Return what orders findings: time, then severity.  Ids must not, since a saved database has other ones."""
-    return finding.at is None, finding.at or 0.0, -_grave(finding), finding.code, finding.node or ""
+    # With whole seconds, a failed operation has the same time as the scheduler's reaction, which names no operation.
+    is_reaction = not finding.operation
+    return finding.at is None, finding.at or 0.0, -_grave(finding), finding.code, is_reaction, finding.node or ""
 
 
 def link_findings(findings: Sequence[Finding], disruptions: Disruptions | None = None) -> list[Finding]:

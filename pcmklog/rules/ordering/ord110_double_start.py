@@ -169,10 +169,15 @@ def _find_start_by_hand(store: Store, node: str, refused: float) -> Event | None
     """Return the start of a Corosync while its unit was not active, if the one that was refused is the unit's."""
     kinds = ("unit.starting", "unit.started", "unit.stopped", "unit.failed")
     of_unit = [e for e in store.events(*kinds, node=node) if e.ts and e.ts <= refused and name_service(e) == "Corosync"]
+    # The unit fails after the refusal, but a timestamp of whole seconds can date that failure earlier.
+    of_unit = [event for event in of_unit if event.kind != "unit.failed" or refused - (event.ts or 0.0) >= 1]
     if not of_unit or of_unit[-1].kind != "unit.starting" or refused - (tried := of_unit[-1].ts or 0.0) > UNIT_START_S:
         return None
     if of_unit[1:] and of_unit[-2].kind in ("unit.starting", "unit.started"):
         return None
-    since = (of_unit[-2].ts or 0.0) if of_unit[1:] else tried - EPISODE
-    starts = [event for event in store.events("corosync.started", node=node) if since < (event.ts or 0.0) < tried - 1]
+    # Within one second, the IDs give the order of the events.
+    since = (of_unit[-2].ts or 0.0, of_unit[-2].id) if of_unit[1:] else (tried - EPISODE, 0)
+    starts = [
+        e for e in store.events("corosync.started", node=node) if e.ts and since < (e.ts, e.id) and e.ts < tried - 1
+    ]
     return starts[-1] if starts else None

@@ -23,7 +23,10 @@ BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a 
 LAG_S = 5.0  # rsyslog dates the lines from before its own start by that start
 OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
-UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
+UNIT = compile_lazily(
+    r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability"
+    r"| spawning /\S+/(corosync|pacemaker)d?: "  # systemd 219 logs only the program that it could not execute
+)
 WITHOUT_DBUS = compile_lazily(r"Could not connect to DBus|(?:execd|controld)\S* is unresponsive")
 STACK_UNITS = ("corosync.service", "pacemaker.service")
 FAMILIES = ("corosync", "pacemaker", "cman")

@@ -13,7 +13,7 @@ from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.operation_spans import list_operation_spans
-from pcmklog.state.resources.service_lines import SLOW_STOP_S, Config, Moment, Period, ServiceLines
+from pcmklog.state.resources.service_lines import SLOW_STOP_S, UNIT_CLASSES, Config, Moment, Period, ServiceLines
 from pcmklog.state.resources.tracker import PLANNING_S, Course, Downtime, Step
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
@@ -127,21 +127,28 @@ def _date_stops(store: Store, services: Sequence[Course], config: Config, lines:
             continue
         stop = Period(service.name, outage.source, onset.ts, coalesce(outage.stopped, onset.ts + UNFINISHED_STOP_S))
         is_clean = outage.cause == "stopped" and outage.stopped is not None
-        if service.name not in config:
-            if is_clean and stop.until - stop.since >= SLOW_STOP_S:
-                unknown.append((outage, stop))
-        elif effect := lines.find_stop(stop):
+        if service.name in config and (effect := lines.find_stop(stop)):
             sign = "slow stop" if is_clean and effect.ts - onset.ts >= SLOW_STOP_S else onset.sign
             seen = Onset.seen(effect.ts, sign, onset.event, is_coarse=effect.is_coarse)
             outage.onset, outage.stop_requested = seen._replace(line=effect.line), onset.ts
             _move_last_change(service, onset.event, effect)
+        elif is_clean and stop.until - stop.since >= SLOW_STOP_S and _may_be_unit(service.name, config):
+            unknown.append((outage, stop))
     for outage, stop in unknown[:MAX_UNKNOWN_STOPS]:
-        _bound_unknown_stop(store, outage, stop)
+        _bound_unknown_stop(store, outage, stop, is_configured=stop.resource in config)
 
 
-def _bound_unknown_stop(store: Store, outage: Downtime, stop: Period) -> None:
-    """Widen the beginning of a slow stop: without the configuration, any unit that stopped then may be the service."""
+def _may_be_unit(resource: str, config: Config) -> bool:
+    return resource not in config or config[resource].get("class") in UNIT_CLASSES
+
+
+def _bound_unknown_stop(store: Store, outage: Downtime, stop: Period, *, is_configured: bool) -> None:
+    """Widen the beginning of a slow stop to the last unit that stopped then and may be the service.
+
+    Without the configuration, that is any unit.  Otherwise, it is a unit of which only the description is known.
+    """
     changes = read_unit_changes(store, stop.node, stop.since, stop.until)
+    changes = [change for change in changes if not (is_configured and change.unit)]
     latest = max((change.ts for change in changes if change.action == "stopping"), default=stop.since)
     if latest - stop.since >= SLOW_STOP_S:
         outage.onset = outage.onset._replace(latest=latest, sign="slow stop")

@@ -89,6 +89,10 @@ with failure as (
       and exists (from resource_operation r where r.node = f.node
         and r.name = f.rsc and r.stage = 'request' and r.task in ('notify', 'demote', 'stop')
         and r.ts >= f.ts and r.ts < s.ts))
+    -- With whole seconds, the recovery can have the same time as the failed monitor, so the order of the lines decides.
+    and not (f.task = 'monitor' and s.kind = 'agent.complained' and s.ts = f.ts
+      and exists (from resource_operation r where r.node = f.node
+        and r.name = f.rsc and r.stage = 'request' and r.task = 'stop' and r.ts = f.ts and r.event < s.id))
     and not (f.task = 'start' and s.kind = 'process.said' and not starts_with(s.words, 'ocf-exit-reason:')
       and not regexp_matches(s.words, SPECIFIC_WORDS, 'i')
       and exists (from said p where p.of_probe and (p.node, p.rsc, p.words) = (s.node, s.rsc, s.words)))

@@ -72,7 +72,9 @@ def _find_missing_step(store: Store, startup: SequenceRecord, runs: Mapping[int,
 
 def is_pacemaker_seen_by_peer(store: Store, node: str, since: float, until: float) -> bool:
     """Return whether another node logged in a time range that Pacemaker runs on a node."""
-    return _index_sightings(store).has(node, since, until)
+    # With whole seconds, a message in the last second may be about a Pacemaker that was started at the range's end.
+    is_coarse = until % 1 == 0
+    return _index_sightings(store).has(node, since, until - 1 if is_coarse else until)
 
 
 def _lacks_pacemaker(store: Store, startup: SequenceRecord, until: float) -> bool:

@@ -42,6 +42,8 @@ UNIT_FILE = compile_lazily(
     r"(?:^|[/!])(?:(?P<top>etc|run)/)?systemd/(?:system|generator(?:\.early|\.late)?)/"
     r"(?P<file>(?P<unit>[^/!]+\.(?:service|socket|mount|automount|target|path|timer))(?:\.d/[^/!]+\.conf)?)$"
 )
+PRINTED_UNIT = compile_lazily(r"(?:^|[/!])systemctl_cat_(?P<unit>[^/!]+\.service)$")
+"""supportconfig copies no unit files, but saves the output of `systemctl cat` for each service."""
 PRECEDENCE = (None, "run", "etc")  # of two files with one name, only the later is read
 FSTAB = CommandOutput.copied("/etc/fstab")
 MOUNT_OPTIONS = {"x-systemd.after": "After", "x-systemd.requires": "After", "x-systemd.before": "Before"}
@@ -161,7 +163,9 @@ def list_unit_files(store: Store) -> Iterable[tuple[str, Row]]:
     """Return the unit files and drop-ins that systemd reads, each with the name of its unit."""
     files = [(path, row) for row in store.sources if (path := UNIT_FILE.search(row.path))]
     files.sort(key=lambda file: PRECEDENCE.index(file[0]["top"]))
-    return {(row.node, path["file"]): (path["unit"], row) for path, row in files}.values()
+    printed = ((path["unit"], row) for row in store.sources if (path := PRINTED_UNIT.search(row.path)))
+    by_name = {(row.node, unit): (unit, row) for unit, row in printed}
+    return (by_name | {(row.node, path["file"]): (path["unit"], row) for path, row in files}).values()
 
 
 def _read_mount_options(store: Store, fstab: Row) -> Iterator[UnitProperty]:

@@ -81,6 +81,13 @@ from (
 order by s.first
 """,  # noqa: S608 - of constants
 )
+TARGETS = Query(
+    requires="systemd.target_reached | unit.stopped",
+    sql="""
+select distinct rtrim(coalesce(fields->>'target', (fields->>'description')[8:]), '.') as description from event
+where kind = 'systemd.target_reached' or kind = 'unit.stopped' and starts_with(fields->>'description', 'target ')
+""",
+)
 SAME_FAILURE_S = 1.0
 
 
@@ -130,6 +137,7 @@ def stream_unit_changes(
 ) -> Iterator[UnitChange]:
     """Yield what `read_unit_changes` returns, for a long time range.  The store must not be queried meanwhile."""
     failed: dict[tuple[str, str], float] = {}
+    targets = _read_target_descriptions(store)
     for change in _select_changes(store, node, since, until, KINDS if with_mounts else ACTIONS):
         key = change.node, change.name
         if change.action != "failed":
@@ -138,7 +146,7 @@ def stream_unit_changes(
             continue
         else:
             failed[key] = change.ts
-        if not _is_target(change):
+        if not _is_target(change, targets):
             yield change
 
 
@@ -162,11 +170,19 @@ def read_last_unit_changes(store: Store, until: float) -> dict[tuple[str, str], 
         step = _make_change(row, map_unit_names(store))
         key, found = (step.node, step.name), (row.ts, row.id, step)
         last[key] = max(last.get(key, found), found)
-    return {key: step for key, (*_, step) in last.items() if not _is_target(step)}
+    targets = _read_target_descriptions(store)
+    return {key: step for key, (*_, step) in last.items() if not _is_target(step, targets)}
 
 
-def _is_target(change: UnitChange) -> bool:
-    return change.name.startswith("target ") or change.unit.endswith(".target")
+@once
+def _read_target_descriptions(store: Store) -> frozenset[str]:
+    return frozenset(row.description for row in store.rows(TARGETS))
+
+
+def _is_target(change: UnitChange, targets: Collection[str]) -> bool:
+    # systemd 219 also logs "Starting" and "Stopping" for a target, without the word "target".
+    is_announced_target = change.action in ("starting", "stopping") and change.name in targets
+    return is_announced_target or change.name.startswith("target ") or change.unit.endswith(".target")
 
 
 def _select_changes(
