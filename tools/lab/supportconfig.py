@@ -29,7 +29,7 @@ add_log() {
     printf '\n\n'
 }
 list_units() {
-    systemctl --all --plain --no-legend list-units | cut -d ' ' -f 1
+    systemctl --plain --no-legend list-units "$@" | cut -d ' ' -f 1
 }
 """
 
@@ -45,7 +45,8 @@ def build_script(content: Mapping[str, Mapping[str, Any]] = CONTENT) -> str:
 def _list_steps(sections: Mapping[str, Any]) -> list[str]:
     """Return the shell commands that print the sections of one file."""
     steps = [f"add_command {shlex.quote(command)}" for command in sections.get("commands", ())]
-    steps += [f'for unit in $(list_units); do add_command "{one}"; done' for one in sections.get("unit_commands", ())]
+    if command := sections.get("unit_command"):
+        steps.append(f'for unit in $(list_units {sections["units"]}); do add_command "{command}"; done')
     steps += [f'for path in {words}; do add_config "$path"; done' for words in sections.get("configs", ())]
     steps += [f"add_log {shlex.quote(path)} {sections.get('last_lines', '')}" for path in sections.get("logs", ())]
     return steps
