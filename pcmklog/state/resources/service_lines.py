@@ -15,7 +15,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import find_software, list_program_names
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.state.host.boots.units import UnitChange, read_changes_of_units, read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_changes_of_units
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 
@@ -26,7 +26,6 @@ CLUSTER_FORMATS = ("pacemaker", "corosync")
 MAX_SEARCHES = 20
 """The logs are searched for a service's own line at most this often, because each search unpacks them."""
 MAX_AGENT_SEARCHES = 50  # the same for the line of an agent
-MAX_UNIT_SEARCHES = 50  # for a line of systemd that lacks the name of its unit; each may take a query
 BRIEF_S = 1.0  # a shorter operation dates the service well enough, so the logs are not searched
 SLOW_STOP_S = 3.0  # from the request for a stop to its effect
 
@@ -61,14 +60,12 @@ class ServiceLines:
     def __init__(self, store: Store, config: Config) -> None:
         self._store, self._config = store, config
         self._searches_left, self._agent_searches_left = MAX_SEARCHES, MAX_AGENT_SEARCHES
-        self._unit_searches_left = MAX_UNIT_SEARCHES
 
     def find_stop(self, stop: Period) -> Moment | None:
         """Return when a stop operation reached the service."""
         steps = (step for step in self._list_unit_steps(stop) if step.action not in ("started", "starting"))
         if first := next(steps, None):
-            stopping = first if first.action == "stopping" else self._find_unnamed_stopping(first, stop)
-            return _date(stopping, stop) if stopping else None
+            return _date(first, stop) if first.action == "stopping" else None
         lines = self._list_agent_lines(stop)[-1:] or self._list_own_lines(stop, "stopping")
         return _date(lines[0], stop) if lines else None
 
@@ -88,22 +85,6 @@ class ServiceLines:
             elif first is None and step.action in UNIT_ENDS:
                 first = step
         return _date(first, period) if first else None
-
-    def _find_unnamed_stopping(self, end: UnitChange, stop: Period) -> UnitChange | None:
-        """Return the line `Stopping` of a unit where systemd logs only the unit's description in that line.
-
-        The unit's end is logged with its name, and is directly followed by `Stopped` and the description.
-        """
-        if self._unit_searches_left == 0:
-            return None
-        self._unit_searches_left -= 1
-        steps = read_unit_changes(self._store, stop.node, floor(stop.since), stop.until)
-        place = steps.index(end) if end in steps else len(steps)
-        stopped = next(iter(steps[place + 1 :]), None)
-        if stopped is None or stopped.action != "stopped" or stopped.unit:
-            return None
-        earlier = (step for step in steps[:place] if _is_inside(step.ts, stop))
-        return next((one for one in earlier if (one.action, one.name) == ("stopping", stopped.name)), None)
 
     def _list_unit_steps(self, period: Period) -> Sequence[UnitChange]:
         if not (unit := _name_unit(self._config.get(period.resource, {}))):

@@ -66,7 +66,7 @@ from placed where kind in ('unit.stopped', 'unit.unmounted', 'unit.finished', 'u
   and not regexp_matches(label, $2)
 group by all
 """  # noqa: S608 - of constants
-SAME_JOB_S = 0.1  # between the message that has a unit's name and the one that has its description
+SAME_JOB_S = 1.0  # between the messages with the name and the description, whose timestamps may be whole seconds
 
 Description = tuple[str | None, str, str]
 """A node, a description, and a unit that has this description on the node."""
