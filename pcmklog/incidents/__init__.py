@@ -10,6 +10,7 @@ end_states.py        the state of services and nodes when the logs end; `stuck_n
 next_step.py         what to do, from the sources in `steps/`
 sentences.py         claims -> words, with `conclusions.py` and `outage_sentences.py`
 headline.py          whether the claim that `main_cause.py` chooses explains the most severe finding
+concern.py           which of the entries in the period of an incident concern that incident
 period.py            the entries of the timeline that an incident covers; `shown_events.py` adds what its cause cites
 storm.py             the limits for a report with thousands of findings
 kept_results.py      keeps the reports of a cached bundle for later commands

@@ -11,6 +11,7 @@ from tests.support.chart_invariants import list_chart_faults
 from tests.support.down_invariants import ALL_CLEAR, list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
+from tests.support.row_invariants import list_missing_rows
 from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
 from tests.support.time_invariants import list_times_after_logs
@@ -57,6 +58,7 @@ def list_contradictions(report):
         list_sequence_contradictions,
         list_plan_faults,
         list_chart_faults,
+        list_missing_rows,
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]

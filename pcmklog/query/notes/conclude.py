@@ -43,6 +43,7 @@ from pcmklog.rules.advice.plan import Stage, plan_actions
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
+ONLY_CITED = re.compile(r"(?i)(?:cited|none)\.?")  # the values of `Keep entry` that name no further entry
 OMITTED = "The customer's post-mortem omits this text."
 KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
 CITED_EVENT = re.compile(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
@@ -153,11 +154,14 @@ class _Writer:
 
     def _cut_misplaced(self, field: Field, withheld: list[Field]) -> Field:
         """Return a field without an instruction that begins in the middle of it."""
-        if field.label in ("hidden_entries", WITHHELD) or (start := find_misplaced_label(field.text)) is None:
+        if (
+            field.label in ("hidden_entries", "kept_entries", WITHHELD)
+            or (start := find_misplaced_label(field.text)) is None
+        ):
             return field
         self.warn(
             field.line,
-            '"Hide entry:", "Reword entry:" and "Rejected:" work only at the beginning of a line. '
+            '"Hide entry:", "Keep entry:", "Reword entry:" and "Rejected:" work only at the beginning of a line. '
             "This text has one of them elsewhere, so the customer's post-mortem omits the rest of it.",
         )
         withheld.append(replace(field, text=field.text[start:]))
@@ -165,33 +169,37 @@ class _Writer:
 
     def _add_timeline_edits(self, conclusion: Conclusion, section: Section) -> None:
         fields = [field for label in TIMELINE_EDITS for field in section.select(label)]
-        nodes = self._index_entries(conclusion) if fields else {}
-        other_keys = self._map_other_keys(conclusion["incident"]) if fields else {}
-        entries = EntryIndex(nodes, other_keys)
+        if not fields:
+            return
+        entries = EntryIndex(self._index_entries(conclusion), self._map_other_keys(conclusion["incident"]))
         has_timeline = conclusion["incident"] or (conclusion.get("is_whole_case") and not self._incidents)
         for field in fields:
             try:
                 if not has_timeline:
                     self.warn(field.line, f"This works only {BELOW_HEADING}. The line is ignored.")
-                elif field.label == "hidden_entries":
-                    self._hide_entries(conclusion, field, entries)
-                else:
+                elif field.label == "reworded_entries":
                     self._reword_entry(conclusion, field, entries)
+                elif field.label == "hidden_entries":
+                    for key in self._resolve_keys(field, entries, "hide"):
+                        conclusion.setdefault("hidden_entries", []).append(key)
+                elif ONLY_CITED.fullmatch(field.text):
+                    conclusion.setdefault("kept_entries", [])
+                else:
+                    for key in self._resolve_keys(field, entries, "keep"):
+                        conclusion.setdefault("kept_entries", []).append(key)
             except PcmklogError as error:
                 self.warn(field.line, f"{error} The line is ignored.")
 
-    def _hide_entries(self, conclusion: Conclusion, field: Field, entries: EntryIndex) -> None:
+    def _resolve_keys(self, field: Field, entries: EntryIndex, verb: str) -> Iterator[str]:
         keys, reason = split_keys(field.text)
         for written in keys:
             try:
-                key, _ = resolve_entry(written, entries)
+                yield resolve_entry(written, entries)[0]
             except PcmklogError as error:
                 self.warn(field.line, f"{error} That key is ignored.")
-            else:
-                conclusion.setdefault("hidden_entries", []).append(key)
         for written in find_keys(reason):
-            advice = "To hide that entry too, write its whole key before the reason."
-            self.warn(field.line, f"{written} is part of the reason, and hides nothing. {advice}")
+            advice = f"To {verb} that entry too, write its whole key before the reason."
+            self.warn(field.line, f"{written} is part of the reason, and {verb}s nothing. {advice}")
 
     def _reword_entry(self, conclusion: Conclusion, field: Field, entries: EntryIndex) -> None:
         keys, _ = split_keys(field.text)

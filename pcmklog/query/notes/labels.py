@@ -9,7 +9,7 @@ LABELS = {
     "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
     "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
     "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
-    "hide entry": "hidden_entries", "reword entry": "reworded_entries",
+    "hide entry": "hidden_entries", "reword entry": "reworded_entries", "keep entry": "kept_entries",
 }  # fmt: skip
 PART_LABELS = {
     "title": "title", "question": "question", "final state": "state", "still at risk": "risks",
@@ -20,9 +20,9 @@ PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  
 HEADER = ("author", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 ZONE_LABELS = ("time zone", "timezone")  # these too
-TIMELINE_EDITS = ("hidden_entries", "reworded_entries")
+TIMELINE_EDITS = ("hidden_entries", "reworded_entries", "kept_entries")
 WITHHELD = "withheld"  # the label of text that got a warning, and that only an engineer sees
-PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry"}  # the customer sees no text of these fields
+PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry", "kept_entries": "Keep entry"}  # not for customers
 ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = re.compile(

@@ -16,8 +16,9 @@ from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
 from pcmklog.report.narrative.keys.timeline import count_left_out
-from pcmklog.report.narrative.parts.account import KeyedEvent, apply_wording
+from pcmklog.report.narrative.parts.account import apply_wording
 from pcmklog.report.narrative.parts.events import write_event_table, write_own_words
+from pcmklog.report.narrative.parts.timeline_rows import KeyedEvent, select_shown_rows
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.notes.restatements import trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event
@@ -48,9 +49,8 @@ def list_case_events(writer: Writer) -> list[KeyedEvent]:
     added = (
         KeyedEvent(locate_event(event) if event["text"] else "", event) for event in writer.noted.get("events", ())
     )
-    return sorted(
-        (*map(KeyedEvent, list_event_keys(ours), ours, strict=False), *added), key=lambda row: row.event["at"]
-    )
+    shown = select_shown_rows([*map(KeyedEvent, list_event_keys(ours), ours, strict=False)])
+    return sorted((*shown, *added), key=lambda row: row.event["at"])
 
 
 def render_timeline(writer: Writer, keyed_events: Sequence[KeyedEvent], date: str) -> Markup:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
+from pcmklog.incidents.concern import Concern
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
@@ -18,13 +19,14 @@ from pcmklog.report.narrative.claims import name_claim, word_entry
 from pcmklog.report.narrative.comparisons import word_change
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.entries import limit_rows, list_own_places, write_report_rows
+from pcmklog.report.narrative.nouns import choose_noun
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.entry import Entry, Proof, load_kinds
+from pcmklog.timeline.entry import Details, Entry, Proof, load_kinds
 from pcmklog.words import NOBODY, format_iso
 
 ROLES = ("cause", "repair", "trigger", "exposure", "worse", "change", "fault")
@@ -33,6 +35,8 @@ DATED_BY_LINE = (*ACTS, observed.Observed, observed.PacemakerStarted, observed.S
 COROSYNC_START = ("software-started", "Corosync")
 STARTUP_STEPS = ("booted", "software-started", "node-joined", "node-rejoined", "quorum-gained", "dc-changed")
 STARTUP_STEPS_S = 60.0  # from the first of these steps to the last
+CHANGES_ON_NODE = ("command", "task", "package-changed")
+SAME_CHANGE_S = 60.0  # from the first node on which a change is made to the last
 SHUT_DOWN_BUT_UNCLEAN = "The status output listed this node as unclean, although it had shut down in an orderly way"
 
 
@@ -57,7 +61,39 @@ def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
         else:
             rows.insert(_find_place(row.line, [other.line for other in rows]), row)
     _count_skipped_events(case, [row.line for row in rows])
+    concern = Concern(case.store, case.report)
+    for row in rows:
+        is_cited = not row.entries or row.cited or row.line["findings"]
+        if not (is_cited or any(map(concern.includes, row.entries))):
+            row.line["is_omitted"] = True
+        if noun := choose_noun(case, row.line):
+            row.line["noun"] = noun
+    _mark_same_changes(rows)
     return rows
+
+
+def _mark_same_changes(rows: Sequence[IncidentRow]) -> None:
+    """Mark the rows of a change that was made on one node after the other, unless the cluster reacted in between."""
+    runs: dict[tuple[str, Details], list[int]] = {}
+    for place, row in enumerate(rows):
+        entry = row.entries[0] if len(row.entries) == 1 else None
+        if entry is None or entry.kind not in CHANGES_ON_NODE:
+            continue
+        earlier = runs.setdefault((entry.kind, entry.details), [])
+        if earlier and _continues_runs(rows, earlier, place):
+            rows[earlier[0]].line["same_change"] = row.line["same_change"] = earlier[0]
+        else:
+            earlier.clear()
+        earlier.append(place)
+
+
+def _continues_runs(rows: Sequence[IncidentRow], earlier: Sequence[int], place: int) -> bool:
+    entry = rows[place].entries[0]
+    seconds = entry.ts - rows[earlier[0]].entries[0].ts
+    if seconds > SAME_CHANGE_S or any(rows[other].line["node"] == entry.node for other in earlier):
+        return False
+    between = (row.line for row in rows[earlier[0] : place] if not row.line.get("is_omitted"))
+    return seconds <= SAME_ACT_S or all(line.get("subject") == "administration" for line in between)
 
 
 def _find_end_of_startup(omission: IncidentRow, rows: Sequence[IncidentRow]) -> int | None:

@@ -19,7 +19,7 @@ MAX_NAMES = 4  # in one list; further ones are counted
 COMMON_OPENING = re.compile(
     r"(?:all|each|every|one|two|three|some|only|daemons|resources|messages|files|package|access|location|quorum"
     r"|somebody|startup|shutdown|it|this|that|there|with|without|when|while|after|before|according|not|nothing"
-    r"|user|node|failures) "
+    r"|user|node|failures|standby(?= mode)|maintenance(?= or )) "
 )
 
 Value = str | Sequence[str] | Prose

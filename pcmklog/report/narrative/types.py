@@ -72,6 +72,10 @@ class EventLine(TypedDict):
     role: NotRequired[str]  # its part in the incident, if the diagnosis cites it
     findings: NotRequired[list[str]]  # the IDs of those that are about this event
     left_out_before: NotRequired[int]  # how many events between the previous row and this one are not listed
+    is_omitted: NotRequired[bool]  # documents leave it out, because it concerns something else or notes do not keep it
+    same_change: NotRequired[int]  # equal in the rows of one change on several nodes, which documents merge
+    further_nodes: NotRequired[list[str]]  # of such a merged row
+    noun: NotRequired[str]  # that documents put before the name with which `text` begins
     is_noted: NotRequired[bool]  # an author has added it
     is_hidden: NotRequired[bool]  # an author has taken it out of the timeline
     noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code

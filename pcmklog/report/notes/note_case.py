@@ -43,7 +43,7 @@ def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Sta
     if "timeline" in conclusion.get("removed_parts", ()):
         postmortem["other_events"] = ours = []
     elif ours:
-        shown = (event for event in ours if not event.get("is_hidden"))
+        shown = (event for event in ours if not (event.get("is_hidden") or event.get("is_omitted")))
         postmortem["other_events"] = [event | {"text": []} if "noted_text" in event else event for event in shown]
     parts["events"] = [event for event in select_added_events(ours, added) if not event.get("is_hidden")]
 

@@ -72,7 +72,7 @@ def write_attribution(conclusion: Conclusion, source: str) -> str:
         "remarks": bool(write_remarks(conclusion)),
         "changes to the timeline": bool(conclusion["timeline"])
         or "timeline" in removed
-        or not conclusion.keys().isdisjoint(("hidden_entries", "reworded_entries")),
+        or not conclusion.keys().isdisjoint(("hidden_entries", "reworded_entries", "kept_entries")),
     }
     named = list_first([noun for noun in is_written if is_written[noun]], len(is_written))
     return f"From {source}: {named}. {_describe_check(conclusion['evidence'])}" if named else ""

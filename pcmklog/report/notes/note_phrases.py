@@ -20,7 +20,7 @@ def _join(*kinds: str) -> str:
 END = rf"(?:{CLAUSE_END}| {_join('qualifiers')}\b)"
 REJECTED_ELSEWHERE = "The cause that pcmklog found was rejected for a similar incident."
 MISPLACED_LABEL = re.compile(
-    r"""`+[^`]*`+|"[^"\n]*"|([*_(]*(?:\b(?:[Hh]ide|[Rr]eword) [Ee]ntr(?:y|ies)[*_:]* +`?\S+:\d"""
+    r"""`+[^`]*`+|"[^"\n]*"|([*_(]*(?:\b(?:[Hh]ide|[Rr]eword|[Kk]eep) [Ee]ntr(?:y|ies)[*_:]* +`?\S+:\d"""
     r"|\bRejected[*_]*:))"
 )
 OPEN = re.compile(

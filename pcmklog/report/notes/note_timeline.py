@@ -29,10 +29,9 @@ def merge_plain_timeline(incident: Incident, conclusion: Conclusion) -> None:
 
 def _edit_plain_rows(incident: Incident) -> Iterator[TimelineEntry]:
     for row, event in zip(incident["timeline"], list_own_events(incident), strict=False):
-        if "noted_text" in event and not event.get("is_hidden"):
-            yield row | {"text": event["noted_text"], "kind": "noted"}
-        elif not event.get("is_hidden"):
-            yield row.copy()
+        if not event.get("is_hidden"):
+            edited = row | {"is_detail": event.get("is_omitted", False)}
+            yield edited | {"text": event["noted_text"], "kind": "noted"} if "noted_text" in event else edited
 
 
 def _list_added_rows(events: Sequence[EventLine]) -> Iterator[TimelineEntry]:

@@ -5,7 +5,7 @@ doubt, it says yes, because a missing passage does less harm than a published on
 """
 
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
@@ -31,14 +31,6 @@ class EntryTraces(NamedTuple):
         """Return whether a text has the words of the entry, or its command or quotation."""
         words = f" {' '.join(_split_words(text))} "
         return any(f" {phrase} " in words for phrase in self.phrases)
-
-    def is_in_passage(self, text: str, places: Container[str]) -> bool:
-        """Return whether a text that cites the lines at `places` restates the entry."""
-        return self.place in places or self.clock in text or self.has_phrase_in(text)
-
-    def is_in_other_incident(self, text: str, places: Container[str]) -> bool:
-        """Return the same for a text about another incident, where a time or a phrase alone may mean another event."""
-        return self.place in places or (self.clock in text and self.has_phrase_in(text))
 
     def is_at_bar(self, place: str, edges_ms: Sequence[int]) -> bool:
         """Return whether a bar has the log line of the entry, and begins or ends at its time."""

@@ -1,4 +1,4 @@
-"""Apply an author's changes to the timeline of an incident: added, hidden and reworded entries.
+"""Apply an author's changes to the timeline of an incident: added, hidden, reworded and kept entries.
 
 Notes identify an entry by its key, which does not depend on our wording.  The key is the entry's citation, or else its
 time.  If several entries share that, the second has the suffix `#2`, and so on.
@@ -60,7 +60,7 @@ def _make_event(at: str, text: Prose, line: Place | None = None) -> EventLine:
 
 
 def edit_timeline(ours: Sequence[EventLine], conclusion: Conclusion) -> list[EventLine]:
-    """Mark the entries that an author has hidden or reworded, and return the entries that the author adds."""
+    """Mark the entries that an author has hidden, reworded or not kept, and return the entries that the author adds."""
     pinned = list_pinned_events(conclusion["evidence"])
     if "timeline" in conclusion.get("removed_parts", ()):
         ours, pinned = [], []
@@ -77,6 +77,13 @@ def edit_timeline(ours: Sequence[EventLine], conclusion: Conclusion) -> list[Eve
         for event in conclusion["timeline"]
         if (at := event["at"])
     ]
+    named = {*reworded, *conclusion.get("kept_entries", ())}
+    cited = {*map(locate_event, pinned)}
+    for key, event in zip(list_event_keys(ours), ours, strict=True):
+        if key in named or not cited.isdisjoint(map(facts.format_location, list_own_places(event))):
+            event.pop("is_omitted", None)
+        elif "kept_entries" in conclusion:
+            event["is_omitted"] = True
     places = {locate_event(event) for event in written}
     return [*written, *(event for event in pinned if locate_event(event) not in places)]
 

@@ -21,12 +21,14 @@ def trace_edited_entries(postmortem: Postmortem) -> list[EntryTraces]:
 
 def restates_any(text: Text, entries: Sequence[EntryTraces]) -> bool:
     """Return whether a text has the line, the time or the words of an entry."""
-    return any(entry.is_in_passage(spell_plainly(text), _list_places(text)) for entry in entries)
+    words, places = spell_plainly(text), _list_places(text)
+    return any(entry.place in places or entry.clock in words or entry.has_phrase_in(words) for entry in entries)
 
 
 def restates_elsewhere(text: Text, entries: Sequence[EntryTraces]) -> bool:
     """Return the same for a text about another incident, where a time or some words alone may mean another event."""
-    return any(entry.is_in_other_incident(spell_plainly(text), _list_places(text)) for entry in entries)
+    words, places = spell_plainly(text), _list_places(text)
+    return any(entry.place in places or (entry.clock in words and entry.has_phrase_in(words)) for entry in entries)
 
 
 def omit_restatements(texts: Iterable[Text], entries: Sequence[EntryTraces]) -> list[Text]:

@@ -32,7 +32,7 @@ def write_timeline(events: Sequence[EventLine]) -> list[TimelineEntry]:
             "source": facts.format_location(event["line"]) if event["line"] else None,
             "findings": [*event.get("findings", ())],
             "is_estimate": event["is_estimate"],
-            "is_detail": False,
+            "is_detail": event.get("is_omitted", False),
             "is_response": event.get("role") == "repair",
         }
         for number, event in enumerate(events, 1)

@@ -186,7 +186,7 @@ class TimelineEntry(TypedDict):
     source: str | None  # file:line
     findings: list[str]
     is_estimate: NotRequired[bool]  # of its time
-    is_detail: NotRequired[bool]  # a conclusion, a quoted line, or a minor effect
+    is_detail: NotRequired[bool]  # the documents leave it out
     is_response: NotRequired[bool]  # somebody did it to what had failed
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
 

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterable, Sequence
 from functools import cached_property
-from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
@@ -28,6 +27,7 @@ from pcmklog.report.narrative.keys.types import (
     is_concluded,
 )
 from pcmklog.report.narrative.parts.fallback import NO_DETAILS, write_fallback
+from pcmklog.report.narrative.parts.timeline_rows import KeyedEvent, select_shown_rows
 from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Prose
 from pcmklog.report.notes.restatements import EntryTraces, is_edited, trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event, select_added_events
@@ -35,13 +35,6 @@ from pcmklog.report.notes.withdrawal import restates_any, restates_elsewhere
 
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
-
-
-class KeyedEvent(NamedTuple):
-    """An event with the key by which notes refer to it.  An entry that the author has written needs none."""
-
-    key: str
-    event: EventLine
 
 
 class Account:
@@ -191,6 +184,7 @@ class Account:
         rows = [*map(KeyedEvent, list_event_keys(events), events, strict=False)]
         if self._drops_cause:
             rows = [row for row in rows if not row.event["is_cause"] or "noted_text" in row.event]
+        rows = [*select_shown_rows(rows)]
         added = select_added_events([row.event for row in rows], self.incident.get("noted_events", ()))
         rows += (KeyedEvent(locate_event(event) if event["text"] else "", event) for event in added)
         return sorted(rows, key=lambda row: row.event["at"])

@@ -29,7 +29,8 @@ def write_event_table(
         if marks_gaps and latest and (gap := _describe_gap(latest, event)):
             rows.append(TableRow([[], [], plain(gap), []]))
         when = ["about" if event["is_estimate"] else "", day if day != previous_day else "", time]
-        node = [Piece(event["node"], "name")] if event["node"] else []
+        nodes = filter(None, (event["node"], *event.get("further_nodes", ())))
+        node = join_texts(*([Piece(name, "name")] for name in nodes), separator=", ")
         source = _cite(writer, event, with_support=with_support)
         cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event), source]
         rows.append(TableRow(cells, EVENT_COLUMN if event["is_milestone"] else None))
