@@ -18,7 +18,7 @@ STABLE_VALUE = re.compile(r"\d+\.\d+\.\d|(?<![\w:])/[\w.-]+/|[\w.-]+:\d{2,5}\b(?
 """A version, an address, a path or a host with its port."""
 STABLE_NAME = re.compile(r"(?i)\W*(?:version|release|port|uid|gid|user|group|mode|role|limit|max\w*|format)\b")
 """The names of values that stay the same from one run to the next, unlike counters and durations."""
-TEMPORARY = re.compile(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}")
+TEMPORARY = re.compile(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}|/pe-[a-z]+-\d|/cib-\d+\.raw")
 
 
 def strip_prefix(message: str) -> str:
@@ -67,6 +67,8 @@ def find_other_value(message: str, other: str) -> tuple[str, str] | None:
     >>> find_other_value("Redis version=7.0.15, pid=16", "Redis version=8.0.2, pid=9")
     ('Redis version=7.0.15', 'Redis version=8.0.2')
     >>> find_other_value("Loaded 12 keys in 0.003 seconds", "Loaded 7 keys in 0.001 seconds") is None
+    True
+    >>> find_other_value("from /var/lib/pengine/pe-input-1.bz2", "from /var/lib/pengine/pe-input-0.bz2") is None
     True
     """
     tokens, other_tokens = (TOKEN.findall(strip_prefix(text[:MAX_COMPARED])) for text in (message, other))

@@ -3,7 +3,7 @@
 ## What it finds
 Daemons that ended on a signal outside a shutdown, according to their parent (`terminated with signal`), systemd
 (`code=killed`, `code=dumped`), the kernel (OOM killer, segfault) or the daemons that lost them. A crash of the
-controller is also reported during a shutdown. Not reported here:
+controller during a shutdown is a warning. Not reported here:
 SIGTERM after `Stopping <daemon>`, a daemon that pacemakerd killed because it did not stop (FRK208) or did not respond
 (FRK209), and one of many in a loop (FRK205).
 
@@ -63,12 +63,16 @@ KILLS = (9, 15)  # another process sends these
 def child_killed_by_signal(store: Store) -> Iterator[Finding]:
     """Report each daemon that a signal killed; like repeats without a recovery between are one finding."""
     told = list_loop_endings(find_loops(store))
-    killed = (end for end in list_endings(store).ends if end.died and not end.ordered and not end.hung)
+    endings = list_endings(store)
+    killed = (end for end in endings.ends if end.died and not end.ordered and not end.hung)
     new = (end for end in killed if id(end) not in told)
     for ends in group_rows(new, "node", "daemon", "signal", "teller").values():
         for series in group_episodes(((end.ts, end) for end in ends), GAP):
             for group in find_disruptions(store).split_repeats(series, lambda end: end.ts):
-                yield _name_core(store, _finding(group), group[-1])
+                finding = _name_core(store, _finding(group), group[-1])
+                # The controller was ending anyway. Whatever its crash left behind has a finding of its own.
+                is_in_shutdown = group[0].role == "controller" and endings.stopping(group[0].node, group[0].ts)
+                yield replace(finding, severity="warning") if is_in_shutdown else finding
 
 
 def _name_core(store: Store, finding: Finding, end: Ending) -> Finding:
