@@ -43,6 +43,9 @@ class Concern:
         subject = load_kinds()[entry.kind].subject
         if entry.is_fencing or entry.kind in OF_WHOLE_CLUSTER or not self._proofs.isdisjoint(entry.proofs):
             return True
+        may_be_answer = entry.kind == "service-started" and not self._report.has_originating_change
+        if may_be_answer and self._includes_node(entry.node):  # a new service can overload the node, or take a port
+            return True
         if subject == "service":
             names = {strip_instance(entry.details.resource), entry.details.service} - {""}
             return not names or not self._select_resources(entry).isdisjoint(names)

@@ -10,6 +10,7 @@ from pcmklog.query.incident_names import find_incident
 from pcmklog.report.blocks.model import Document, end_sentence, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report, format_location
+from pcmklog.report.narrative.entries import list_own_places
 from pcmklog.report.narrative.keys.types import LeadRow, TimelineEntry
 from pcmklog.report.narrative.parts.account import Account, list_accounts
 from pcmklog.report.narrative.parts.answer import write_cause
@@ -75,7 +76,7 @@ def build_story_document(report: Report, incident_id: str) -> Document:
 
 def _list_other_events(account: Account, events: Sequence[EventLine]) -> Iterator[EventLine]:
     """Yield the changes and the unusual messages of the incident's period that its timeline and evidence omit."""
-    cited = {format_location(event["line"]) for event in events if event["line"]}
+    cited = {format_location(place) for event in events for place in list_own_places(event)}
     proofs = (part for text in account.narrative["evidence"] for part in text if not isinstance(part, str))
     cited.update(format_location(proof["line"]) for proof in proofs)
     leads = account.incident["leads"]

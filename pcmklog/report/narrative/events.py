@@ -19,7 +19,7 @@ from pcmklog.report.narrative.claims import name_claim, word_entry
 from pcmklog.report.narrative.comparisons import word_change
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.entries import limit_rows, list_own_places, write_report_rows
-from pcmklog.report.narrative.nouns import choose_noun
+from pcmklog.report.narrative.nouns import add_noun
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.rules.engine.causes import load_graph
@@ -66,8 +66,7 @@ def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
         is_cited = not row.entries or row.cited or row.line["findings"]
         if not (is_cited or any(map(concern.includes, row.entries))):
             row.line["is_omitted"] = True
-        if noun := choose_noun(case, row.line):
-            row.line["noun"] = noun
+        add_noun(row.line, case.report)
     _mark_same_changes(rows)
     return rows
 

@@ -6,6 +6,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.window import Window
 from pcmklog.report.narrative.entries import write_report_rows
+from pcmklog.report.narrative.nouns import add_noun
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
@@ -33,6 +34,8 @@ def list_other_events(
             own_reports = [report for report in reports if report.cluster == name]
             entries = _select_fencing_episodes(store, entries, own_reports)
         rows += write_report_rows(store, [*fold_repeats(entries)])
+    for row in rows:
+        add_noun(row)
     return sorted(rows, key=lambda row: row["at"]) if len(stores) > 1 else rows
 
 

@@ -32,11 +32,6 @@ class EntryTraces(NamedTuple):
         words = f" {' '.join(_split_words(text))} "
         return any(f" {phrase} " in words for phrase in self.phrases)
 
-    def is_at_bar(self, place: str, edges_ms: Sequence[int]) -> bool:
-        """Return whether a bar has the log line of the entry, and begins or ends at its time."""
-        is_at_edge = any(abs(edge - self.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
-        return bool(place) and place == self.place and is_at_edge
-
 
 def trace_entry(event: EventLine) -> EntryTraces:
     """Return the traces of an entry in our own words."""
@@ -73,7 +68,9 @@ def withdraw_chart_labels(incident: Incident) -> None:
 
 def _is_shown_by_bar(entry: EntryTraces, lane: str, place: str, edges_ms: Sequence[int], labels: Sequence[str]) -> bool:
     """Return whether the labels of a bar restate an entry.  The lane of a service has the impact, which stays."""
-    return (lane != "service" and entry.is_at_bar(place, edges_ms)) or any(map(entry.has_phrase_in, labels))
+    is_at_edge = any(abs(edge - entry.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
+    has_line = bool(place) and place == entry.place
+    return (lane != "service" and has_line and is_at_edge) or any(map(entry.has_phrase_in, labels))
 
 
 def _list_bars(rows: Sequence[Row]) -> Iterator[Bar]:

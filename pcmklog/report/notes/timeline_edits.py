@@ -22,18 +22,12 @@ def list_event_keys(events: Sequence[EventLine]) -> list[str]:
     seen: Counter[str] = Counter()
     keys = []
     for event in events:
-        line = _choose_key_line(event)
+        # A crash shares its first line with the outages, and is known by its last.
+        line = [event["line"], *event["further_lines"]][-1] if event.get("kind") in SUDDEN_ENDS else event["line"]
         key = facts.format_location(line) if line else f"{event['at'][:19]}Z"
         seen[key] += 1
         keys.append(key if seen[key] == 1 else f"{key}#{seen[key]}")
     return keys
-
-
-def _choose_key_line(event: EventLine) -> Place | None:
-    """Return the citation of an event.  A crash shares its first line with the outages, and is known by its last."""
-    if event.get("kind") in SUDDEN_ENDS:
-        return [event["line"], *event["further_lines"]][-1]
-    return event["line"]
 
 
 def list_own_events(incident: Incident) -> list[EventLine]:
@@ -64,26 +58,23 @@ def edit_timeline(ours: Sequence[EventLine], conclusion: Conclusion) -> list[Eve
     pinned = list_pinned_events(conclusion["evidence"])
     if "timeline" in conclusion.get("removed_parts", ()):
         ours, pinned = [], []
-    hidden = set(conclusion.get("hidden_entries", ()))
+    hidden, kept = set(conclusion.get("hidden_entries", ())), conclusion.get("kept_entries")
     reworded = {one["entry"]: one["text"] for one in conclusion.get("reworded_entries", ())}
-    for events in (ours, pinned):
-        for key, event in zip(list_event_keys(events), events, strict=True):
-            if key in hidden:
-                event["is_hidden"] = True
-            if key in reworded:
-                event["noted_text"] = reworded[key]
+    named, cited = {*reworded, *(kept or ())}, {*map(locate_event, pinned)}
+    for key, event in zip([*list_event_keys(ours), *list_event_keys(pinned)], [*ours, *pinned], strict=True):
+        if key in hidden:
+            event["is_hidden"] = True
+        if key in reworded:
+            event["noted_text"] = reworded[key]
+        if key in named or not cited.isdisjoint(map(facts.format_location, list_own_places(event))):
+            event.pop("is_omitted", None)
+        elif kept is not None:
+            event["is_omitted"] = True
     written: list[EventLine] = [
         _make_event(at, [], event.get("line")) | {"noted_text": event["text"]}
         for event in conclusion["timeline"]
         if (at := event["at"])
     ]
-    named = {*reworded, *conclusion.get("kept_entries", ())}
-    cited = {*map(locate_event, pinned)}
-    for key, event in zip(list_event_keys(ours), ours, strict=True):
-        if key in named or not cited.isdisjoint(map(facts.format_location, list_own_places(event))):
-            event.pop("is_omitted", None)
-        elif "kept_entries" in conclusion:
-            event["is_omitted"] = True
     places = {locate_event(event) for event in written}
     return [*written, *(event for event in pinned if locate_event(event) not in places)]
 
@@ -112,6 +103,5 @@ def locate_event(event: EventLine) -> str:
 
 def select_added_events(ours: Sequence[EventLine], added: Sequence[EventLine]) -> list[EventLine]:
     """Return an author's entries without those that only quote a line which one of our entries cites."""
-    lines = (line for event in ours for line in list_own_places(event))
-    cited = {*map(facts.format_location, lines)}
+    cited = {facts.format_location(line) for event in ours for line in list_own_places(event)}
     return [event for event in added if not (event["text"] and locate_event(event) in cited)]

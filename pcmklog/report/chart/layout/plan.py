@@ -164,7 +164,7 @@ class _Planner:
             number=number,
             x=self.scale.place(at),
             at=at,
-            node=wording.flatten_text(event["node"] or ""),
+            node=wording.flatten_text(", ".join([event["node"] or "", *event.get("further_nodes", ())])),
             text=self.resolve(event["text"]),
             place=_format_place(event["line"]),
             is_fault=is_fault_event(event),

@@ -70,7 +70,7 @@ def write_own_words(writer: Writer, event: Mapping[str, Any]) -> Text:
         own_day, time = _split_time(at)
         return time if own_day == day else f"{own_day} {time}"
 
-    text = writer.resolve(event["text"])
+    text = join_texts(plain(event.get("noun", "")), writer.resolve(event["text"]))
     if latest := event.get("latest"):
         earliest = event["earliest"]
         when = f"between {spell_time(earliest)} and {spell_time(latest)}" if earliest else f"by {spell_time(latest)}"

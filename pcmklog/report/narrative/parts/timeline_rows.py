@@ -36,8 +36,6 @@ def select_shown_rows(rows: Sequence[KeyedEvent]) -> Iterator[KeyedEvent]:
         shown = event.copy()
         if has_gap:  # the remark about a gap must also count the rows that are omitted next to the gap
             shown["left_out_before"] = 0 if is_first else skipped
-        if "noun" in shown:
-            shown["text"] = [f"{shown.pop('noun')} ", *shown["text"]]
         yield KeyedEvent(key, shown)
         skipped, has_gap, is_first = 0, False, False
 
