@@ -211,7 +211,7 @@ def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadO
 
 
 def print_warnings(report: Report, *, local: bool) -> None:
-    """Say what was not readable on this machine, and what is wrong in the notes."""
+    """Say what was not readable on this machine, what is wrong in the notes, and which steps they drop."""
     from pcmklog.bundle import DENIED
     from pcmklog.report.wording import flatten_text
 
@@ -222,6 +222,11 @@ def print_warnings(report: Report, *, local: bool) -> None:
         print(
             f"pcmklog: warning: line {warning['line']} of the notes: {flatten_text(warning['text'])}", file=sys.stderr
         )
+    if "case_notes" in report:
+        from pcmklog.report.narrative.parts.actions import summarize_dropped_steps
+
+        for summary in summarize_dropped_steps(report):
+            print(f"pcmklog: the notes drop this step: {summary}", file=sys.stderr)
 
 
 def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:

@@ -98,7 +98,7 @@ def _advise_starts(store: Store, report: IncidentReport, started: Collection[str
             is_meant = node.is_well or (node.state.state == "no pacemaker" and not node.has_failed)
             template = get_step("left-stop") if is_meant else f"@goal {NODE_RUNS}"
             if step := render_step(store, Finding(node.name, ""), template, {}):
-                yield Action(step, (node.name,), restores=not node.is_well)
+                yield Action(step, (node.name,), restores=not node.is_well, is_completion=True)
 
 
 def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], chosen: Sequence[Action]) -> list[Action]:
@@ -111,6 +111,6 @@ def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], cho
         if step and step.goals and all(any(goal in one.step.goals for one in chosen) for goal in step.goals):
             continue
         if step and not any(one and one.commands and given.issuperset(one.command_lines) for one in (step, *others)):
-            actions.append(Action(step, restores=not is_restored(store, report)))
+            actions.append(Action(step, restores=not is_restored(store, report), is_completion=True))
             given.update(step.command_lines)
     return actions

@@ -64,8 +64,9 @@ def build_full_text(report: Report, *, details: bool = False) -> Document:
     if excerpt.has_account(writer) and "case_notes" not in report:
         body, result = [*_write_short_input(writer, accounts, details=details)], title
     elif main[1:]:
-        body = [*_write_several(writer, accounts, details=details)]
-        result = overview.name_most_urgent(main[0])
+        concluded_first = overview.put_concluded_first(accounts)
+        body = [*_write_several(writer, concluded_first, details=details)]
+        title, result = end_sentence(concluded_first[0].title), overview.name_most_urgent(main[0])
         if noted := end_sentence(authored.write_title(writer)):
             title = result = noted
     else:

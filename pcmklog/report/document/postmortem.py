@@ -52,7 +52,7 @@ def build_outage_list(report: Report) -> Document:
     writer = Writer(adapt_report(report), "customer", repeats_date=False)
     accounts = list_accounts(writer)
     body = _write_overview(writer, accounts, has_all_totals=True) if accounts else no_incident.write_answer(writer)
-    return Document(overview.name_outage_list(writer), [*environment.write_context(writer), *body])
+    return Document(overview.name_outage_list(writer), [*environment.write_context(writer, has_period=True), *body])
 
 
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
@@ -95,7 +95,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     yield from proof.write_case_proof(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
     continuing_first = sorted(overview.sort_by_time(detailed), key=lambda account: not account.row.get("open"))
-    for account in continuing_first:
+    for account in overview.put_concluded_first(continuing_first):
         heading = overview.name_section(account)
         blocks = _write_one_of_several(account)
         yield from make_section(heading, [*blocks, *proof.write_ruled_out(account), *proof.write_notes_on(account)])

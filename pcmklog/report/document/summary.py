@@ -50,7 +50,7 @@ def build_summary(report: Report) -> Document:
     has_no_timeline = excerpt.has_account(writer) or facts.is_excerpt(report) or facts.has_no_logs(report)
     if has_no_timeline:  # the complete text is then short, and explains each line of the input
         return full_text.build_full_text(report)
-    accounts = list_accounts(writer)
+    accounts = overview.put_concluded_first(list_accounts(writer))
     body = _write_incidents(writer, accounts) if accounts else _write_without_incident(writer)
     blocks = [
         *environment.write_header(writer),

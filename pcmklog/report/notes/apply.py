@@ -13,7 +13,7 @@ from typing import Any
 from pcmklog.report.code_blocks import extract_opening
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.keys.scope import describe_open_errors
-from pcmklog.report.narrative.keys.types import NOTES, Incident, Postmortem, list_entries
+from pcmklog.report.narrative.keys.types import Incident, Postmortem, list_entries
 from pcmklog.report.notes import model_notes, note_case
 from pcmklog.report.notes.anchors import is_foreign_reference
 from pcmklog.report.notes.note_incident import conclude_incident, withdraw_cause
@@ -33,18 +33,25 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     entries = (entry for incident in postmortem["incidents"] for entry in list_entries(incident))
     quoted = [line for entry in (*entries, *postmortem["lines"]) for line in entry["lines"]]
     _add_conclusions(report, notes, repeats, events)
-    if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
-        postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
     if not postmortem["incidents"]:
+        if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
+            postmortem["result"], postmortem["mood"] = NOT_FOUND_BY_RULES, "warned"
+            note_case.keep_open_work(postmortem)
         note_case.withdraw_review_title(report)
     if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
         return
+    explains_case = any(one.get("is_whole_case") and one["is_established"] for one in notes["conclusions"])
     for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
-        if incident["id"] in repeats and "automatic" not in incident:
-            withdraw_cause(incident, events[incident["id"]])
+        if "cause" not in incident.get("noted", {}) and (explains_case or incident["id"] in repeats):
+            withdraw_cause(incident, events[incident["id"]], "" if explains_case else REJECTED_ELSEWHERE)
+    if explains_case:
+        note_case.withdraw_interpretations(postmortem)
     note_case.withdraw_replaced(postmortem)
     _recount_open_errors(report, notes, quoted)
-    _withdraw_requests(postmortem)
+    is_settled = (one["grade"] == "cause" and "cause" in one.get("noted", {}) for one in postmortem["incidents"])
+    if postmortem["incidents"] and (explains_case or all(is_settled)):  # no further data is needed to find a cause
+        postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
+        postmortem["needed"], postmortem["requests"] = [], []
 
 
 def _add_conclusions(report: Report, notes: CaseNotes, repeats: set[str], events: Mapping[str, str]) -> None:
@@ -125,14 +132,6 @@ def _recount_open_errors(report: Report, notes: CaseNotes, quoted: Sequence[dict
     limits = report["postmortem"]["not_covered"]
     if cited and (place := next((at for at, entry in enumerate(limits) if entry["lines"]), None)) is not None:
         limits[place : place + 1] = describe_open_errors(report, [*cited, *quoted])
-
-
-def _withdraw_requests(postmortem: Postmortem) -> None:
-    """Stop asking for data and suggesting known problems, once an author has established all causes."""
-    incidents = postmortem["incidents"]
-    if incidents and all(one["title"]["basis"] == NOTES and one["grade"] == "cause" for one in incidents):
-        postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
-        postmortem["needed"], postmortem["requests"] = [], []
 
 
 def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: str) -> None:

@@ -44,6 +44,12 @@ def is_replaced(writer: Writer, part: TextPart) -> bool:
     return (part in writer.noted or is_in_all) and not writer.is_by_model
 
 
+def explains_case(writer: Writer) -> bool:
+    """Return whether an author has established the cause of the whole case, which replaces all our interpretations."""
+    conclusions = facts.get_rows(facts.get_section(writer.report, "case_notes"), "conclusions")
+    return not writer.is_by_model and any(one.get("is_whole_case") and one["is_established"] for one in conclusions)
+
+
 def write_title(writer: Writer) -> Text:
     """Return the author's title for a report with several incidents or none; nothing if the notes have no title."""
     return drop_full_stop(writer.read_markup(wording.flatten_text(writer.noted.get("title", ""))))
@@ -97,14 +103,12 @@ def _name_author(writer: Writer) -> str:
         return ""
     if writer.is_by_model:
         return MODEL_WARNING
-    if not (author := wording.flatten_text(facts.get_section(writer.report, "case_notes").get("author", ""))):
+    notes = facts.get_section(writer.report, "case_notes")
+    if not (author := wording.flatten_text(notes.get("author", ""))) or notes.get("omits_byline"):
         return ""
-    concluded = [incident["id"] for incident in noted if "cause" in incident["noted"]]
-    conclusions = facts.get_rows(facts.get_section(writer.report, "case_notes"), "conclusions")
-    has_main_incident = any(one.get("is_whole_case") and one["incident"] for one in conclusions)
-    if "cause" in writer.noted or (concluded and has_main_incident):
+    if any(one.get("is_whole_case") and (one["cause"] or one["rejected"]) for one in notes["conclusions"]):
         return CONCLUDED.format(author)
-    if concluded:
+    if concluded := [incident["id"] for incident in noted if "cause" in incident["noted"]]:
         return CONCLUDED_SOME.format(author, f"incident{'s' if concluded[1:] else ''} {join_in_order(concluded)}")
     return EDITED.format(author)
 

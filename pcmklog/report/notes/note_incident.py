@@ -9,15 +9,14 @@ from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, NotedParts, make_entry
 from pcmklog.report.narrative.types import NOT_ESTABLISHED
 from pcmklog.report.notes import note_parts
-from pcmklog.report.notes.note_phrases import REJECTED_ELSEWHERE
-from pcmklog.report.notes.note_steps import list_replaced_kinds, replace_steps
+from pcmklog.report.notes.note_steps import replace_steps
 from pcmklog.report.notes.note_timeline import merge_plain_timeline
 from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
 from pcmklog.report.notes.restatements import withdraw_chart_labels
 from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events
 
 DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evidence", "key_lines", "nearby", "worse"
-ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "for_engineer"
+ABOUT_STEPS: Final = "actions", "key_steps", "precautions", "closing_steps", "essential_steps", "for_engineer"
 REPLACED = frozenset(
     {"title", "impact", "state", "grade", "not_established", "changes_since", "timeline", "waterfall", "chart"}
     | {"step_table", *DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "verification", "steps_remark"}
@@ -40,10 +39,8 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     else:
         is_removed = "evidence" in parts.get("removed_parts", ())
         incident["evidence"] = cited if is_removed else [*incident["evidence"], *cited]
-    if conclusion["rejected"]:
-        replace_steps(incident, STEP_PARTS)
-    elif kinds := list_replaced_kinds(conclusion):
-        replace_steps(incident, kinds)
+    if "cause" in parts or "steps" in parts:
+        replace_steps(incident, parts.get("steps", ()))
     incident["done"] = note_parts.write_entries(*conclusion["actions"])
     incident["remarks"] = note_parts.write_remarks(conclusion)
     incident["withheld"] = conclusion.get("withheld", [])
@@ -53,16 +50,19 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     withdraw_chart_labels(incident)
 
 
-def withdraw_cause(incident: Incident, event: str) -> None:
-    """Take the cause and the steps from an incident, because the notes reject the same cause for another one."""
+def withdraw_cause(incident: Incident, event: str, reason: str = "") -> None:
+    """Take our cause from an incident, for a `reason` or because the author explains the whole case."""
     _keep_automatic(incident)
-    incident["noted"] = {"cause": NOT_ESTABLISHED}
-    incident["title"], incident["grade"] = incident["title"] | {"text": event}, "failure"
-    incident["title"].pop("for_customer", None)
-    incident["not_established"] = REJECTED_ELSEWHERE
-    incident["timeline"] = [row for row in incident["timeline"] if row["kind"] not in ("cause", "repair")]
+    noted = incident.setdefault("noted", {})
+    noted["cause"], incident["not_established"] = NOT_ESTABLISHED if reason else "", reason
+    if not noted.get("title"):
+        incident["title"] = incident["title"] | {"text": event}
+        incident["title"].pop("for_customer", None)
+    if reason:
+        incident["grade"] = "failure"
+        incident["timeline"] = [row for row in incident["timeline"] if row["kind"] not in ("cause", "repair")]
     _clear_diagnosis(incident)
-    replace_steps(incident, STEP_PARTS)
+    replace_steps(incident)
 
 
 def withdraw_steps(incident: Incident, case: NotedParts) -> None:
@@ -70,7 +70,7 @@ def withdraw_steps(incident: Incident, case: NotedParts) -> None:
     _keep_automatic(incident)
     noted = incident.setdefault("noted", {})
     noted["steps"] = {kind: [] for kind in case["steps"]} | noted.get("steps", {})
-    replace_steps(incident, case["replaced_steps"])
+    replace_steps(incident, case["steps"])
 
 
 def _keep_automatic(incident: Incident) -> None:
@@ -95,9 +95,6 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, parts: NotedParts
         proposed = f'The automatic analysis had named as the cause: "{ours[0]}" ' if ours else ""
         rejection = join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"])
         incident["ruled_out"].append(make_entry(rejection, basis=NOTES))
-        incident["waterfall"] = incident["step_table"] = None
-    if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
-        incident["prevention"] = []
     _clear_diagnosis(incident)
     incident["grade"] = grade = "cause" if conclusion["is_established"] else "failure"
     entries = [make_entry(cause or NOT_ESTABLISHED, basis=NOTES), *cited]
@@ -106,6 +103,8 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, parts: NotedParts
 
 
 def _clear_diagnosis(incident: Incident) -> None:
+    """Remove our interpretations.  An author's cause and a rejection remove the same parts."""
+    incident["waterfall"] = incident["step_table"] = None
     for key in DIAGNOSIS:
         incident[key] = []
     incident.pop("changes_since", None)

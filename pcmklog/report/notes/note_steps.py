@@ -1,9 +1,10 @@
-"""Decide which of our steps an author's steps replace.  assets/draft-steps.js follows the same rules."""
+"""Decide which of our steps stay next to an author's cause and steps."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection
 
+from pcmklog.report.facts import Row
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
-from pcmklog.report.narrative.keys.types import Incident, NotedParts
+from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem
 from pcmklog.report.notes.note_phrases import is_removal
 from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
 
@@ -14,18 +15,12 @@ def read_steps(conclusion: Conclusion) -> dict[str, list[str]]:
     return {kind: [step for step in steps if not is_removal(step)] for kind, steps in written.items() if steps}
 
 
-def list_replaced_kinds(conclusion: Conclusion) -> list[str]:
-    """Return the kinds of our steps that an author's replace.  Ours could work against a plan for another cause."""
-    has_own_plan = conclusion["cause"] and (conclusion["now"] or conclusion["fix"])
-    return [kind for kind in STEP_PARTS if conclusion[kind] or has_own_plan]
-
-
 def list_noted_steps(parts: NotedParts) -> list[str]:
     """Return an author's steps in the order in which they are taken."""
     return [step for kind in STEP_PARTS for step in parts.get("steps", {}).get(kind, ())]
 
 
-def replace_steps(incident: Incident, kinds: Collection[str]) -> None:
+def replace_steps(incident: Incident, kinds: Collection[str] = ()) -> None:
     """Replace our steps of some further kinds with those in `noted`.  The incident must have `automatic`.
 
     A reader cannot tell our fix from our preventive steps, so `Prevent` replaces both, unless data is at risk.
@@ -35,39 +30,40 @@ def replace_steps(incident: Incident, kinds: Collection[str]) -> None:
     if "prevention" in kinds and not ours.get("precautions"):
         replaced.add("fix")
     noted["replaced_steps"] = [kind for kind in STEP_PARTS if kind in replaced]
+    kept = _select_kept_steps(incident, replaced)
     for kind in STEP_PARTS:
-        if kind in replaced:
-            incident[kind] = [*noted.get("steps", {}).get(kind, ())]
-    if "now" in replaced:
-        _keep_precautions(incident, has_our_fix="fix" not in replaced and bool(ours["fix"]))
+        own, others = noted.get("steps", {}).get(kind, []), [step for step in ours[kind] if step in kept]
+        warnings = [step for step in others if own and step in ours.get("precautions", ())]
+        incident[kind] = [*dict.fromkeys((*warnings, *own, *others))]
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["plan"] = list_plan_steps(incident["now"], incident["fix"])
-    _correct_outline(incident, ours, replaces_first="now" in replaced)
-
-
-def _keep_precautions(incident: Incident, *, has_our_fix: bool) -> None:
-    """Put our precautions around the author's first steps, if one of our later steps needs them."""
-    if not has_our_fix:
-        incident["precautions"], incident["closing_steps"] = [], []
-    before, after = (
-        [step for step in steps if step not in incident["fix"]]
-        for steps in (incident.get("precautions", ()), incident.get("closing_steps", ()))
-    )
-    incident["now"] = [*before, *incident["now"], *after]
-
-
-def _correct_outline(incident: Incident, ours: Mapping[str, Sequence[str]], *, replaces_first: bool) -> None:
-    """Remove what the incident says about steps that are gone: their summaries, their check and the remark on them."""
-    left = [step for step in incident["actions"] if step in ours["now"] or step in ours["fix"]]
-    incident["precautions"] = [step for step in incident.get("precautions", ()) if step in left]
-    incident["closing_steps"] = [step for step in incident.get("closing_steps", ()) if step in left]
-    incident["for_engineer"] = [step for step in incident.get("for_engineer", ()) if step in left]
-    shown = (*left, *incident["prevention"])
-    if replaces_first or any(key_step["step"] not in shown for key_step in incident.get("key_steps", ())):
+    for key in ("precautions", "closing_steps", "essential_steps", "for_engineer"):
+        incident[key] = [step for step in ours.get(key, ()) if step in kept]
+    has_new_start = incident["now"] != ours["now"] or kept.isdisjoint(ours["actions"])
+    if has_new_start or any(key_step["step"] not in kept for key_step in incident.get("key_steps", ())):
         incident["key_steps"] = []
-    if not left:
+    if kept.isdisjoint(ours["actions"]):
         incident["steps_remark"] = ""
-    if replaces_first or not left:
-        incident["steps_of"] = None
-        incident["required_steps"] = len(incident["now"])
+    if has_new_start:
+        incident["steps_of"], incident["required_steps"] = None, len(incident["now"])
         incident.pop("same_steps_as", None)
+
+
+def _select_kept_steps(incident: Incident, replaced: Collection[str]) -> set[str]:
+    """Return those of our steps that stay.  Only `Now` removes a step that protects data or restores the service."""
+    ours, has_our_cause = incident["automatic"], "cause" not in incident["noted"]
+    kept = {step for kind in STEP_PARTS if has_our_cause and kind not in replaced for step in ours[kind]}
+    if "now" not in replaced:
+        kept.update(ours.get("essential_steps", ()))
+    elif not kept.isdisjoint(ours["fix"]):  # our fix is not safe without its warnings
+        kept.update(ours.get("precautions", ()), ours.get("closing_steps", ()))
+    return kept
+
+
+def list_dropped_steps(postmortem: Postmortem) -> list[str]:
+    """Return those of our steps that the notes have removed from the whole report."""
+    owners: list[Row] = [postmortem, *postmortem["incidents"], *postmortem.get("other_incidents", ())]
+    keys = "actions", "prevention"
+    ours = (step for owner in owners for key in keys for step in owner.get("automatic", {}).get(key, ()))
+    left = {step for owner in owners for key in keys for step in owner.get(key, ())}
+    return [step for step in dict.fromkeys(ours) if step not in left]

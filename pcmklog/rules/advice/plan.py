@@ -48,6 +48,10 @@ from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
 SUDDEN_ENDS = ("ORD109", "FRK203")  # a node can start again before anyone knows why it or its Corosync ended
+APPLYING_RUNBOOKS = frozenset(
+    ("cib-saved", "corosync-reloaded", "node-restarted", "pacemaker-restarted", "resource-restarted")
+)
+"""Unless a service waits for them, these runbooks only prepare a repair or make it take effect."""
 AS_IN_PREVIOUS_STEP = f"{CAUTION} The warning in the previous step also applies to the following change."
 NOTHING_LEFT = AdviceStep(
     "No action is needed, because the problem was over before the end of the logs.", effect="reads"
@@ -80,6 +84,16 @@ class Action(NamedTuple):
     warning: str = ""  # if its step warns of a hazard, the same in one sentence
     refers_back: bool = False  # to the caution of the previous step
     is_decision: bool = False  # it ends a hazard, and does not belong to any one repair
+    is_completion: bool = False  # it follows from the final state, whatever the cause was
+
+    @property
+    def is_essential(self) -> bool:
+        """Whether it protects data or restores a service or a node, and so stays next to an author's conclusion."""
+        if self.stage in (Stage.HAZARD, Stage.GOAL) or self.guards_data or self.is_decision or self.is_completion:
+            return True
+        if self.stage == Stage.RUNBOOK:
+            return self.restores or APPLYING_RUNBOOKS.isdisjoint(self.origin)
+        return self.restores and (self.step.effect != "reads" or self.is_preamble)
 
 
 class Plan(NamedTuple):

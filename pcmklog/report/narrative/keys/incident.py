@@ -168,6 +168,7 @@ def write_plan(plan: Plan) -> Steps:
         "plan": list_plan_steps(now, fix),
         "precautions": [step.text for step in plan.select(Stage.HAZARD)],
         "closing_steps": [step.text for step in plan.select(Stage.GOAL)],
+        "essential_steps": [action.step.text for action in plan.actions if action.is_essential],
         "required_steps": plan.required,
     }
 

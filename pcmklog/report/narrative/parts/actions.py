@@ -4,11 +4,13 @@ from collections.abc import Container, Mapping, Sequence
 from itertools import groupby
 from typing import Any
 
+from pcmklog.report import wording
 from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.narrative.keys.types import Incident, replaces_steps
+from pcmklog.report.facts import Report
+from pcmklog.report.narrative.keys.types import Incident, Postmortem, replaces_steps
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.notes.note_steps import list_noted_steps
+from pcmklog.report.notes.note_steps import list_dropped_steps, list_noted_steps
 from pcmklog.words import COMMAND, join_in_order
 
 HEADING = "What to do"
@@ -16,6 +18,7 @@ OPEN_WORK = "Finish the planned work:"
 LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
 WHOLE_CASE = "For all incidents:"
 MAX_OPEN_WORK = 3
+MAX_DROPPED_STEP = 160  # characters
 
 
 class _Plan:
@@ -198,13 +201,23 @@ def list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:
     incidents = [account.incident for account in accounts]
     if any(list_our_steps(incident, "precautions") or replaces_steps(incident, "now") for incident in incidents):
         return []
-    work = [
-        entry for entry in writer.postmortem.get("planned_work", ()) if entry["deviations"] and not entry["is_minor"]
-    ]
-    ours = (step for incident in incidents for kind in ("now", "fix") for step in list_our_steps(incident, kind))
-    advised = {command for step in ours for command in COMMAND.findall(step)}
-    steps = (step for entry in work[-MAX_OPEN_WORK:] for step in entry["actions"])
-    return [step for step in steps if advised.isdisjoint(COMMAND.findall(step))]
+    advised = {command for incident in incidents for step in incident["actions"] for command in COMMAND.findall(step)}
+    return [step for step in _list_work_steps(writer.postmortem) if advised.isdisjoint(COMMAND.findall(step))]
+
+
+def _list_work_steps(postmortem: Postmortem) -> list[str]:
+    work = [entry for entry in postmortem.get("planned_work", ()) if entry["deviations"] and not entry["is_minor"]]
+    return [step for entry in work[-MAX_OPEN_WORK:] for step in entry["actions"]]
+
+
+def summarize_dropped_steps(report: Report) -> list[str]:
+    """Return the beginning of each of our steps that notes have removed, so that their author can check the loss."""
+    postmortem: Postmortem = report["postmortem"]
+    steps = list_dropped_steps(postmortem)
+    if any(replaces_steps(incident, "now") for incident in postmortem["incidents"]):
+        advised = {command for step in steps for command in COMMAND.findall(step)}
+        steps += (step for step in _list_work_steps(postmortem) if advised.isdisjoint(COMMAND.findall(step)))
+    return [wording.shorten(wording.flatten_text(step), MAX_DROPPED_STEP) for step in steps]
 
 
 def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:

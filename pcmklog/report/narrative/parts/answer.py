@@ -1,5 +1,6 @@
 """Write the short answer: "Question", "Cause", "Impact", "State at the end of the logs" and "Still at risk"."""
 
+import re
 from collections.abc import Sequence
 
 from pcmklog.report import facts, wording
@@ -27,6 +28,7 @@ from pcmklog.words import join_first
 MAX_TIMES = 4  # in one cell
 MIN_TABLE_ROWS = 3  # fewer outages are sentences
 RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
+NOTHING_FAILED = re.compile(r"(?i)nothing (?:has )?failed\b")  # how an author's title or cause begins
 NO_FENCING_READ = "The readable part of the logs shows no fencing."
 
 
@@ -37,15 +39,22 @@ def write_cause(account: Account) -> list[Block]:
     """
     heading = choose_cause_heading(account)
     # The part "Comparisons" says this itself, but an excerpt or a status file has nothing to compare.
-    is_silent_on_cause = heading == headings.WHAT_HAPPENED and not write_comparisons(account)
+    is_silent_on_cause = not (account.is_established or account.is_overruled or write_comparisons(account))
     remark = plain(NOT_FOUND) if is_silent_on_cause and "narrative" in account.incident else []
     blocks = [*account.cause, *make_paragraphs(join_texts(*_list_factors(account), remark))]
     return [*write_question(account.writer, account.noted), *make_part(heading, blocks)]
 
 
 def choose_cause_heading(account: Account) -> str:
-    """Return "Cause" for a proven cause or an author's conclusion, and "What happened" for the mere record."""
-    return headings.CAUSE if account.is_established or account.is_overruled else headings.WHAT_HAPPENED
+    """Return "Cause" for a proven cause or an author's conclusion, unless the author says that nothing failed."""
+    if account.is_overruled:
+        return _choose_noted_heading(account.noted)
+    return headings.CAUSE if account.is_established else headings.WHAT_HAPPENED
+
+
+def _choose_noted_heading(noted: NotedParts) -> str:
+    has_no_failure = any(NOTHING_FAILED.match(text) for text in (noted.get("title", ""), noted.get("cause", "")))
+    return headings.WHAT_HAPPENED if has_no_failure else headings.CAUSE
 
 
 def _list_factors(account: Account) -> list[Text]:
@@ -64,7 +73,7 @@ def write_question(writer: Writer, noted: NotedParts) -> list[Block]:
 def write_case_answer(writer: Writer) -> list[Block]:
     """Return the question and the cause that an author gives for several incidents together."""
     cause = authored.choose_part(writer, writer.noted, "cause")
-    return [*write_question(writer, writer.noted), *make_part(headings.CAUSE, cause)]
+    return [*write_question(writer, writer.noted), *make_part(_choose_noted_heading(writer.noted), cause)]
 
 
 def write_impact(account: Account) -> list[Block]:
@@ -74,7 +83,7 @@ def write_impact(account: Account) -> list[Block]:
     consequences = account.omit_withdrawn(map(writer.resolve, narrative["consequences"]))
     text = join_texts(account.impact, plain(NO_FENCING_READ if is_partly_read else ""), *consequences)
     outages = [
-        _drop_reason(line) if account.is_withdrawn(writer.resolve(line["reason"])) else line
+        _drop_reason(line) if account.is_overruled or account.is_withdrawn(writer.resolve(line["reason"])) else line
         for line in narrative["outages"]
     ]
     table = write_outage_table(writer, outages) if len(outages) >= MIN_TABLE_ROWS else []
@@ -104,7 +113,14 @@ def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Bloc
         )
         for line in lines
     ]
-    return [Table(("Service", "Down at", "Duration", "Reason"), rows, main_column=3)] if rows else []
+    return make_outage_table(("Service", "Down at", "Duration", "Reason"), rows) if rows else []
+
+
+def make_outage_table(heads: Sequence[str], rows: Sequence[TableRow]) -> list[Block]:
+    """Return a table whose last column has reasons or causes, without that column if notes have removed all of them."""
+    if not any(row.cells[-1] for row in rows):
+        heads, rows = heads[:-1], [TableRow(row.cells[:-1]) for row in rows]
+    return [Table(heads, rows, main_column=len(heads) - 1)]
 
 
 def write_interruptions(writer: Writer, *further: Text) -> list[Block]:

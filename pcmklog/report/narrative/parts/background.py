@@ -27,6 +27,7 @@ from pcmklog.report.narrative.keys.types import (
     list_stop_sections,
     make_entry,
 )
+from pcmklog.report.notes import authored
 from pcmklog.report.notes.withdrawal import omit_restatements
 from pcmklog.report.quotations import describe_command_zone
 from pcmklog.state.procedures.model import load_procedures
@@ -36,6 +37,7 @@ MAX_WORK, MAX_WORK_STEPS = 8, 30
 
 def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = False) -> list[Block]:
     """Return planned work in order of time; of much, what did not go well and then the latest."""
+    work = omit_concluded_work(writer, work)
     shown = sorted(work, key=lambda entry: entry["outcome"] != "finished")[-MAX_WORK:]
     items = []
     for entry in (entry for entry in work if entry in shown):
@@ -44,6 +46,15 @@ def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = F
         items.append([*make_paragraphs(*kept), *list_texts(steps)])
     more = f"The HTML report has {len(work) - MAX_WORK} more." if work[MAX_WORK:] else ""
     return make_section(headings.PLANNED_WORK, [*make_list(items), *make_paragraphs(plain(more))])
+
+
+def omit_concluded_work(writer: Writer, work: Sequence[WorkEntry]) -> list[WorkEntry]:
+    """Return planned work without the entries that give our view of events which an author has explained."""
+    if authored.explains_case(writer):
+        return []
+    incidents = () if writer.is_by_model else writer.postmortem["incidents"]
+    concluded = {incident["id"] for incident in incidents if "cause" in incident.get("noted", {})}
+    return [entry for entry in work if concluded.isdisjoint(entry["incidents"])]
 
 
 def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:

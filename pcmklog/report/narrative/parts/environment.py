@@ -101,13 +101,17 @@ def _state_zone(report: Report) -> str:
     return f"Times are given in {wording.get_zone_name()}{exception}."
 
 
-def write_context(writer: Writer) -> list[Block]:
-    """Return the line below the title of a post-mortem, and the warnings that apply to all of it."""
+def write_context(writer: Writer, *, has_period: bool = False) -> list[Block]:
+    """Return the line below the title of a post-mortem, and the warnings that apply to all of it.
+
+    A customer needs the period of the logs only in a document that says what did not happen, or that lists all outages.
+    """
     report = writer.report
+    has_period = has_period or writer.reader == "engineer" or not writer.postmortem["incidents"]
     case = facts.get_section(report, "case_notes").get("case", "")
     sentences = [
         _describe_cluster(report),
-        plain(_describe_times(report)),
+        plain(_describe_times(report, has_period=has_period)),
         plain(f"This is case {case}." if case else ""),
     ]
     members = [node for node in facts.list_members(report) if node["name"] != NOBODY]
@@ -129,8 +133,8 @@ def _describe_cluster(report: Report) -> Text:
     return end_sentence(join_texts(subject, plain(describe_software(report)), separator=", "))
 
 
-def _describe_times(report: Report) -> str:
-    """Return the time zone, with the date if the logs have only one."""
+def _describe_times(report: Report, *, has_period: bool) -> str:
+    """Return the time zone, with the date if the logs have only one.  Otherwise the times have their own dates."""
     zone = wording.get_zone_name()
     opening = f"Times are in {zone}"
     if zone == NODE_TIME.name:
@@ -140,7 +144,9 @@ def _describe_times(report: Report) -> str:
     if date := wording.find_single_date(report):
         return f"{opening} on {date}."
     period = describe_period(report).removesuffix(f" {zone}")
-    return f"{opening}. The logs cover {period}." if period else ""
+    if not period:
+        return ""
+    return f"{opening}. The logs cover {period}." if has_period else f"{opening}."
 
 
 def write_header(writer: Writer) -> list[Block]:

@@ -13,13 +13,15 @@ from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import has_own_steps
 from pcmklog.report.narrative.parts import background
 from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.notes import authored
 
 MAX_GAPS = 3
 
 
 def write_lacks(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
     """Return the gaps in the logs and the data that would decide an open cause.  An engineer has longer sections."""
-    if writer.reader == "engineer":
+    is_settled = all(account.is_concluded and account.is_established for account in accounts) and not writer.is_by_model
+    if writer.reader == "engineer" or is_settled or authored.explains_case(writer):
         return []
     limits = [*list_log_limits(writer.report), *_list_gaps(writer, accounts)]
     blocks = make_paragraphs(writer.mark(" ".join(limits)))

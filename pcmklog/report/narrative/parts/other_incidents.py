@@ -56,7 +56,7 @@ def _describe_small(accounts: Sequence[Account]) -> Text:
     sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
     if "title" in first.noted:
         return sentence
-    doubt = [] if first.is_established else plain("Its cause was not found.")
+    doubt = [] if first.is_established or first.is_overruled else plain("Its cause was not found.")
     return join_texts(sentence, doubt, *([] if accounts[1:] else _list_lasting_effects(first)))
 
 

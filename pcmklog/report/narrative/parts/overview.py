@@ -1,5 +1,6 @@
 """Open a document on several incidents: their totals, and a table in order of time."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
@@ -19,18 +20,25 @@ from pcmklog.report.blocks.model import (
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.code_blocks import extract_opening
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.narrative.parts.answer import write_outage_table
+from pcmklog.report.narrative.parts.answer import make_outage_table, write_outage_table
 from pcmklog.report.narrative.parts.environment import name_cluster
 from pcmklog.report.narrative.types import NOT_ESTABLISHED, InterruptionRow
+from pcmklog.report.notes import authored
 from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
 MAX_LABELS = 8
+SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-Z`])")
 
 
 def sort_by_time(accounts: Sequence[Account]) -> list[Account]:
     """Return incidents in order of time; those without a time come last."""
     return sorted(accounts, key=lambda account: (not account.row.get("began"), account.row.get("began") or ""))
+
+
+def put_concluded_first(accounts: Sequence[Account]) -> list[Account]:
+    """Return the incidents that an author has explained, then the others with notes, and then the rest."""
+    return sorted(accounts, key=lambda account: (not account.is_concluded, not account.has_notes))
 
 
 def label_incidents(accounts: Sequence[Account]) -> dict[str, str]:
@@ -63,6 +71,8 @@ def name_section(account: Account) -> Text:
 def introduce_most_urgent(account: Account, count: int | None = None) -> list[Block]:
     """Return which incident the short answer is about.  `count` is the number of all incidents."""
     name = account.incident["id"]
+    if account.has_notes:
+        return make_paragraphs(plain(f"This is incident {name}."))
     if count is None:
         return make_paragraphs(plain(f"This is {name}, the most urgent incident."))
     return make_paragraphs(plain(f"This is incident {name}, the most urgent of {count:,}."))
@@ -105,7 +115,7 @@ def count_causes(accounts: Sequence[Account]) -> Text:
     """Return for which incidents the root cause is established."""
     unknown = [account.incident["id"] for account in sort_by_time(accounts) if not account.is_established]
     known = len(accounts) - len(unknown)
-    if len(accounts) == 1:
+    if len(accounts) == 1 or authored.explains_case(accounts[0].writer):
         return []
     if not unknown:
         return plain(f"The root cause is established for {'both' if known == 2 else 'all'} incidents.")
@@ -132,7 +142,7 @@ def write_incident_table(writer: Writer, accounts: Sequence[Account]) -> list[Bl
     rows = [row for _, row in sorted(dated, key=lambda pair: (not pair[0], pair[0]))]
     missing = len(facts.get_rows(writer.report, "incidents")) - len(accounts)
     rest = f"The JSON report has {wording.format_count(missing, 'more incident')}." if missing else ""
-    return [Table(heads, rows, main_column=4), *make_paragraphs(plain(rest))]
+    return [*make_outage_table(heads, rows), *make_paragraphs(plain(rest))]
 
 
 def list_incidents_briefly(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
@@ -157,7 +167,7 @@ def write_interruption_table(writer: Writer) -> list[Block]:
     rows = [TableRow(_write_interruption(writer, row)) for row in _get_interruptions(writer)]
     if not rows:
         return write_folded_interruptions(writer)
-    return [Table(("Outside the incidents", "Time", "Service down", "Reason"), rows, main_column=3)]
+    return make_outage_table(("Outside the incidents", "Time", "Service down", "Reason"), rows)
 
 
 def write_folded_interruptions(writer: Writer) -> list[Block]:
@@ -214,7 +224,11 @@ def describe_cause_briefly(account: Account) -> Text:
     """Return the root cause for a table; if it is not established, the first failure after words that say so."""
     text = account.writer.resolve(account.narrative["cause"])
     if account.is_overruled:
-        text = account.writer.read_markup(extract_opening(account.noted["cause"]))
+        cause = extract_opening(account.noted["cause"])
+        if not (cause or account.is_concluded):  # the author explains all incidents together
+            return []
+        title = account.noted.get("title") if account.is_established else ""
+        text = end_sentence(account.writer.read_markup(SENTENCE_END.split(extract_opening(title or cause))[0]))
     elif account.is_withdrawn(text):
         text = account.plain_cause if account.is_established else []
     elif account.is_established and (heading := account.narrative["brief"]["cause_heading"]):

@@ -51,7 +51,7 @@ def write_changes_before_outage(writer: Writer) -> list[Block]:
     latest = max((entry["at"] or "" for entry in stops), default="")
     outages = (place for place, event in enumerate(events) if event.get("kind") == "service-down")
     place = next((place for place in outages if events[place]["at"] >= latest), None)
-    if not latest or place is None:
+    if not latest or place is None or authored.explains_case(writer):
         return []
     changes = [event for event in events[:place] if event.get("subject") == "administration"][-MAX_CHANGES:]
     return _write_events(writer, CHANGES_BEFORE_OUTAGE, [*changes, events[place]]) if changes else []
@@ -94,8 +94,7 @@ def write_doubts(account: Account, *further: Block) -> list[Block]:
     if nearby := make_list(writer.write_entry(entry) for entry in account.list_nearby_faults()):
         blocks += [*make_paragraphs(plain(UNLINKED)), *nearby]
     blocks += make_paragraphs(join_texts(*account.list_unless_overruled(narrative["doubts"])))
-    is_settled = account.is_concluded and account.is_established and not writer.is_by_model
-    blocks += () if is_settled else further
+    blocks += further
     return make_section(headings.NOT_ESTABLISHED, authored.choose_part(writer, account.noted, "doubts", blocks))
 
 
