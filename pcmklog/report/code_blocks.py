@@ -1,29 +1,37 @@
-"""Blocks of code within a text of the report.  Each stands between two equal lines of three or more backticks."""
+"""Blocks of code within a text of the report.  Each is fenced with three or more backticks.
+
+The opening fence is followed by the language of the code, unless that is the shell.
+"""
 
 import re
 from collections.abc import Iterator
+from itertools import batched
 
-BLOCK = re.compile(r"(?ms)\n?^(`{3,})\n(.*?)(?:\n\1$\n?|\Z)")
+SHELL = "sh"
+LANGUAGE = "[a-z][a-z0-9-]{0,15}"
+OPENING_FENCE = re.compile(rf"```(?:{LANGUAGE})?\n")
+BLOCK = re.compile(rf"(?ms)\n?^(`{{3,}})({LANGUAGE})?\n(.*?)(?:\n\1$\n?|\Z)")
 LIST_MARKER = re.compile(r"^(?:-|(?P<number>\d{1,3})\.) ")  # of an item in an author's text
-STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(r"`{3,}\n"), re.compile(r"\n(?:`{3,}|`[^`\n]+`)\Z")
+STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(rf"`*{OPENING_FENCE.pattern}"), re.compile(r"\n(?:`{3,}|`[^`\n]+`)\Z")
 
 
-def fence_code(code: str) -> str:
+def fence_code(code: str, language: str = SHELL) -> str:
     """Return code between fences that are longer than any run of backticks in it."""
     fence = "`" * max((3, *(len(run) + 1 for run in re.findall("`+", code))))
-    return f"{fence}\n{code}\n{fence}"
+    return f"{fence}{"" if language == SHELL else language}\n{code}\n{fence}"
 
 
-def split_code(text: str) -> Iterator[tuple[str, bool]]:
-    """Yield the pieces of a text, each with whether it is code; the first is prose, and may be empty."""
-    for place, piece in enumerate(BLOCK.split(text)):
-        if not place or (piece and place % 3 != 1):
-            yield piece, place % 3 == 2
+def split_code(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the pieces of a text, each with its language if it is code; the first is prose, and may be empty."""
+    first, *pieces = BLOCK.split(text)
+    yield first, ""
+    for _, language, code, prose in batched(pieces, 4, strict=True):
+        yield from (piece for piece in ((code, language or SHELL), (prose, "")) if piece[0])
 
 
 def omit_code(text: str) -> str:
     """Return a text without its blocks, for a place that has only one line."""
-    return " ".join(piece for piece, is_code in split_code(text) if piece and not is_code)
+    return " ".join(piece for piece, language in split_code(text) if piece and not language)
 
 
 def extract_opening(text: str) -> str:

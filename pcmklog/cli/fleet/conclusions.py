@@ -48,8 +48,8 @@ def _list_lines(conclusion: Conclusion) -> Iterator[tuple[str, bool]]:
     }
     for label, texts in fields.items():
         for text in filter(None, texts):
-            for piece, is_code in split_code(join_texts(f"{label}:", text)):
-                yield from ((line, is_code) for line in piece.split("\n"))
+            for piece, language in split_code(join_texts(f"{label}:", text)):
+                yield from ((line, bool(language)) for line in piece.split("\n"))
 
 
 def _format_citation(citation: CheckedCitation) -> str:

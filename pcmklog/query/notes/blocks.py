@@ -27,6 +27,7 @@ from pcmklog.query.notes.labels import (
 )
 from pcmklog.query.notes.phrases import ends_sentence, is_command, is_sentence
 from pcmklog.query.notes.slips import read_slip
+from pcmklog.report.code_blocks import LANGUAGE, SHELL
 from pcmklog.report.notes.anchors import is_reference
 
 Kind = Literal["heading", "label", "item", "text", "command", "code", "warning"]
@@ -47,6 +48,7 @@ NESTED_SPAN = re.compile(r"`([^`]+[ =]`[^`\s][^`]*`[^`]*)`\s*")  # a command in 
 HERE_DOCUMENT = re.compile(r"""(?<!<)<<-? ?['"\\]?(\w+)""")
 WORDS = re.compile(r"[\w ,]+")
 BOLD = re.compile(r"(`[^`]+`)|(?<![\w*/])\*\*(?![\s*/])((?:`[^`]+`|[^`]){1,300}?)(?<![\s/])\*\*(?![\w*])")
+NAMED_LANGUAGE = re.compile(rf"(?:[`~]+ *|\{{code:)(?!(?:bash|shell|console)\b)({LANGUAGE})\}}?\s*")
 YAML_LIST = re.compile(r"- [a-z_]+:.*\n[a-z_.]+:")
 
 
@@ -60,6 +62,7 @@ class Block(NamedTuple):
     level: int = 0  # of a heading, or of a label that is written as one; of an item, how deeply it is nested
     marker: str = "-"  # of an item; a number has its full stop
     is_apart: bool = False  # it begins a paragraph of its own
+    language: str = SHELL  # of code
 
 
 def split_blocks(text: str) -> list[Block]:
@@ -193,6 +196,7 @@ class _Reader:
     def _read_fenced(self, line: int, opener: re.Match[str]) -> tuple[int, str]:
         """Read a block of Markdown or Jira; return its last line, and the text behind it."""
         indent, rest = self._state.sCount[line], opener.string[opener.end() :]
+        language = named[1] if (named := NAMED_LANGUAGE.fullmatch(opener[0].lower())) else SHELL
         if not (self._has_label or self._is_wrapped) and self._is_around_notes(line):
             self._is_wrapped = True
             return line, rest or _drop_language(opener["fence"] or "")
@@ -200,12 +204,12 @@ class _Reader:
             tag = f"{{{opener['tag']}}}"
             if (last := line if tag in rest else self._find_line(line + 1, tag)) is not None:
                 code, _, rest = f"{rest}\n{self._get_code(line + 1, last + 1, indent)}".partition(tag)
-                self._add_code(line, code)
+                self._add_code(line, code, language)
                 return last, rest.rstrip()
         else:
             rest, (code, last) = _drop_language(opener[0]), self._parse_fence(line, opener[0])
             if last is not None:
-                self._add_code(line, f"{rest}\n{code}")
+                self._add_code(line, f"{rest}\n{code}", language)
                 return last, ""
         if self._is_wrapped:
             self._is_wrapped, self._has_gap = False, True
@@ -232,12 +236,12 @@ class _Reader:
                 return split_label(text)[0] in LABELS
         return False
 
-    def _add_code(self, line: int, code: str) -> None:
+    def _add_code(self, line: int, code: str, language: str = SHELL) -> None:
         lines = code.split("\n")
         if filled := [place for place, text in enumerate(lines) if text.strip()]:
             if self._is_item:
                 self._add(self._make_item(line, ""))
-            self._add(Block("code", line + filled[0], "\n".join(lines[filled[0] : filled[-1] + 1])))
+            self._add(Block("code", line + filled[0], "\n".join(lines[filled[0] : filled[-1] + 1]), language=language))
 
     # ------------------------------------------------------------------ code that is not marked
 

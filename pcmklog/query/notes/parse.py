@@ -23,7 +23,7 @@ from pcmklog.query.notes.labels import (
     ZONE_LABELS,
     split_label,
 )
-from pcmklog.report.code_blocks import fence_code
+from pcmklog.report.code_blocks import SHELL, fence_code
 from pcmklog.report.notes.anchors import is_reference
 from pcmklog.words import COMMAND
 
@@ -127,7 +127,7 @@ class _Parser:
                 bullet = BULLET.match(block.text) if block.label in STEPS else None  # the report numbers the steps
                 self._open(block.label, block.line, block.text[bullet.end() :] if bullet else block.text)
             case "code":
-                self._add_code(block.line, block.text)
+                self._add_code(block.line, block.text, block.language)
             case _ if self._is_case_number(block.text):
                 self._open("case", block.line, split_label(block.text)[1])
                 self._last = None
@@ -168,10 +168,10 @@ class _Parser:
             self._label = None
             self._open("remarks", block.line, block.text)
 
-    def _add_code(self, number: int, code: str) -> None:
+    def _add_code(self, number: int, code: str, language: str) -> None:
         """Add code to a value.  Below a label for single lines it is a list of them, a quotation, or a remark."""
         last = self._last or self._open(UNKNOWN, number, "")
-        written = f"`{code}`" if SHORT_COMMAND.fullmatch(code) else fence_code(code)
+        written = f"`{code}`" if language == SHELL and SHORT_COMMAND.fullmatch(code) else fence_code(code, language)
         is_quotation = last.label == "evidence" and ENTRY.match(last.text) and " " not in last.text
         if last.label not in ONE_LINE:
             last.text = f"{last.text}\n{written}".lstrip()
@@ -204,7 +204,7 @@ class _Parser:
             last.text = f"{last.text.removesuffix(':')}: {text}"
         elif is_apart and last.label in (*PROSE, *STEPS) and not (is_beside_code or _has_unknown_label(text)):
             last.text += f"\n\n{text}"
-        elif last.label == "author" or (is_apart and not is_beside_code):
+        elif last.label in ("author", "byline") or (is_apart and not is_beside_code):
             self._open_unlabelled(number, text)
         elif is_item or (last.label in ONE_LINE and ENTRY.match(text)):
             self._open(last.label, number, text)

@@ -32,6 +32,7 @@ class Code(NamedTuple):
 
     lines: Sequence[str]
     are_commands: bool = True
+    language: str = "sh"
 
 
 class ListedLine(NamedTuple):

@@ -157,8 +157,11 @@ class Writer:
     def write_step(self, step: str) -> list[Block]:
         """Return a step, or an author's text: paragraphs, lists, commands on lines of their own, and fenced code."""
         blocks: list[Block] = []
-        for piece, is_code in split_code(wording.escape_controls(step)):
-            blocks += [Code(piece.split("\n"), are_commands=False)] if is_code else self._split_commands(piece)
+        for piece, language in split_code(wording.escape_controls(step)):
+            if language:
+                blocks.append(Code(piece.split("\n"), are_commands=False, language=language))
+            else:
+                blocks += self._split_commands(piece)
         zone = describe_command_zone(self.report, COMMAND.findall(step))
         return [*blocks, *make_paragraphs(self.mark(zone), tone="quiet")]
 

@@ -19,7 +19,7 @@ COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
 def format_prose(text: object) -> Markup:
     """Convert plain text to HTML paragraphs and lists; a command alone on its line gets a copy button."""
     pieces = split_code(wording.escape_controls(str(text or "")))
-    return Markup("").join(format_command(own) if is_code else _format_paragraphs(own) for own, is_code in pieces)
+    return Markup("").join(format_command(own) if language else _format_paragraphs(own) for own, language in pieces)
 
 
 def _format_paragraphs(text: str) -> Markup:

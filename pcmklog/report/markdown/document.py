@@ -84,7 +84,7 @@ def _write_block(block: Block, level: int) -> Iterator[str]:
             text = format_text(block.text)
             yield f"{mark}{text}{mark}" if text else ""
         case Code():
-            yield format_code_block(block.lines, "sh")
+            yield format_code_block(block.lines, block.language)
         case Listing():
             yield format_code_block(_align_lines(block))
         case Items():

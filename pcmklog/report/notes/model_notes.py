@@ -37,7 +37,7 @@ def _mark_text(text: str) -> str:
 
 
 def _mark_paragraphs(label: str, text: str) -> str:
-    pieces = (fence_code(own) if is_code else own.replace("\n\n", f"\n\n{label} ") for own, is_code in split_code(text))
+    pieces = (fence_code(own, kind) if kind else own.replace("\n\n", f"\n\n{label} ") for own, kind in split_code(text))
     return join_texts(label, "\n".join(filter(None, pieces)))
 
 

@@ -23,6 +23,7 @@ from typing import TYPE_CHECKING
 from pcmklog.common import automata
 from pcmklog.ingest.files.markers import BEFORE_USERS, ORDINARY_USER
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
+from pcmklog.report.code_blocks import LANGUAGE, OPENING_FENCE
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
@@ -41,7 +42,7 @@ MAX_LAYERS = 6  # of encodings within each other
 BATCH = 2000  # texts, which together fit into the processor's cache
 COVERED = "*" * len(HIDDEN)
 CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
-FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
+FENCE = re.compile(rf"(?m)\n?^`{{3,}}(?:{LANGUAGE})?$\n?")
 ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
 ORDINARY_LOGIN = re.compile(f"(?i:{'|'.join(BEFORE_USERS)}){ORDINARY_USER}")
 RESOURCES = """
@@ -105,7 +106,7 @@ class Masker:
         return encodings.rewrite_audit_fields(text, lambda plain: hide_spans(plain, self._find(plain)))
 
     def _find(self, text: str) -> Iterator[tuple[int, int]]:
-        find = _find_spans_in_code if "```\n" in text else _find_spans
+        find = _find_spans_in_code if OPENING_FENCE.search(text) else _find_spans
         return find(text, self._known, self._store)
 
     def _hide_foreign_parts(self, text: str) -> str:

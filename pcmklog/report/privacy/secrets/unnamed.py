@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.common import automata
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.report.code_blocks import LANGUAGE, OPENING_FENCE
 from pcmklog.report.privacy.secrets import ansible_tasks, logons, parameters, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.state.host.commands import written_texts
@@ -21,7 +22,7 @@ SIGNS = (stack_traces.CALL, logons.SIGN)
 """A text in lower case with such a place has one of the marks or signs."""
 ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
 """A command of our advice, which has to stay as it is."""
-AUTHORED = compile_lazily(rf"(?ms)^(`{{3,}})\n.*?\n\1$|{ADVISED.pattern.removeprefix('(?m)')}")
+AUTHORED = compile_lazily(rf"(?ms)^(`{{3,}})(?:{LANGUAGE})?\n.*?\n\1$|{ADVISED.pattern.removeprefix('(?m)')}")
 """That, or code in notes; a log line has no such block, even if it decodes to one."""
 
 
@@ -30,7 +31,7 @@ def find_unnamed_values(text: str, original: str, store: Store | None) -> Iterat
 
     `text` is the `original`, perhaps decoded.
     """
-    kept = AUTHORED if "```\n" in original else ADVISED
+    kept = AUTHORED if OPENING_FENCE.search(original) else ADVISED
     logged = kept.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
     low = fold_case(logged)
     has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
