@@ -128,11 +128,8 @@ class _Parser:
                 self._open(block.label, block.line, block.text[bullet.end() :] if bullet else block.text)
             case "code":
                 self._add_code(block.line, block.text, block.language)
-            case _ if self._is_case_number(block.text):
-                self._open("case", block.line, split_label(block.text)[1])
-                self._last = None
-            case _ if split_label(block.text)[0] in ZONE_LABELS and self._is_in_header():
-                self._open("zone", block.line, split_label(block.text)[1])
+            case _ if label := self._find_header_label(block.text):
+                self._open(label, block.line, split_label(block.text)[1])
                 self._last = None
             case "item":
                 self._add_item(block)
@@ -142,14 +139,12 @@ class _Parser:
                     self._step_level = 0
         self._is_below_title = block.kind == "heading"
 
-    def _is_case_number(self, text: str) -> bool:
-        """Return whether a line has the label `Case`, and has only a number or comes before all other text."""
+    def _find_header_label(self, text: str) -> str:
+        """Return the label of a line that states the case or the time zone.  Only a case number may come later."""
         name, value = split_label(text)
-        if name not in CASE_LABELS:
-            return False
-        if CASE_NUMBER.fullmatch(value) and not text.startswith(name):
-            return True
-        return self._is_in_header()
+        if name in CASE_LABELS and ((CASE_NUMBER.fullmatch(value) and not text.startswith(name)) or self._is_in_header()):
+            return "case"
+        return "zone" if name in ZONE_LABELS and self._is_in_header() else ""
 
     def _is_in_header(self) -> bool:
         """Return whether no conclusion has begun yet."""

@@ -29,10 +29,9 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     """Change the post-mortem of a report."""
     postmortem: Postmortem = report["postmortem"]
     events = {row["id"]: row.get("event", row["sentence"]) for row in report["incidents"]}
-    repeats = _list_rejected_repeats(postmortem, notes)
     entries = (entry for incident in postmortem["incidents"] for entry in list_entries(incident))
     quoted = [line for entry in (*entries, *postmortem["lines"]) for line in entry["lines"]]
-    _add_conclusions(report, notes, repeats, events)
+    _add_conclusions(report, notes, events)
     if not postmortem["incidents"]:
         if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
             postmortem["result"], postmortem["mood"] = NOT_FOUND_BY_RULES, "warned"
@@ -40,6 +39,8 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
         note_case.withdraw_review_title(report)
     if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
         return
+    rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
+    repeats = {name for row in postmortem["overview"] if not rejected.isdisjoint(row["ids"]) for name in row["ids"]}
     explains_case = any(one.get("is_whole_case") and one["is_established"] for one in notes["conclusions"])
     for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
         if "cause" not in incident.get("noted", {}) and (explains_case or incident["id"] in repeats):
@@ -54,26 +55,31 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
         postmortem["needed"], postmortem["requests"] = [], []
 
 
-def _add_conclusions(report: Report, notes: CaseNotes, repeats: set[str], events: Mapping[str, str]) -> None:
+def _add_conclusions(report: Report, notes: CaseNotes, events: Mapping[str, str]) -> None:
     """Put each conclusion into its incident, or into a statement of its own if the post-mortem lacks that incident."""
     postmortem: Postmortem = report["postmortem"]
     incidents = {incident["id"]: incident for incident in postmortem["incidents"]}
     source = NAMED_NOTES.format(notes["author"]) if notes["author"] else UNNAMED_NOTES
+    by_model = notes.get("by_model")
     postmortem["statements"] = []
     for written in notes["conclusions"]:
         name = written["incident"] or ""
         incident, event = incidents.get(name), events.get(name, "")
-        if notes.get("by_model"):
-            _add_model_conclusion(report, incident, written, source, event)
+        if by_model and not written["is_established"]:
+            model_notes.add_unproven_answer(postmortem, incident, written)
             continue
         ours = list_own_events(incident) if incident else []
         if written.get("is_whole_case") and not incidents:
             ours = postmortem.get("other_events", [])
-        conclusion = reword_cited_entries(ours, written)
-        if incident and name in repeats and not (conclusion["cause"] or conclusion["rejected"]):
-            conclusion = conclusion | {"rejected": REJECTED_ELSEWHERE}
+        conclusion = model_notes.mark_conclusion(written) if by_model else reword_cited_entries(ours, written)
+        own_finding = model_notes.describe_own_finding(incident) if by_model and incident else None
         _add_conclusion(report, incident, conclusion, source, event)
-        _correct_overview(postmortem, written, source)
+        if incident and own_finding:
+            model_notes.restore_findings(incident, own_finding)
+            model_notes.guard_steps(incident, conclusion)
+        elif by_model:
+            model_notes.guard_case_steps(postmortem, conclusion)
+        _correct_overview(postmortem, conclusion, source)
 
 
 def _add_conclusion(report: Report, incident: Incident | None, conclusion: Conclusion, source: str, event: str) -> None:
@@ -92,38 +98,10 @@ def _add_conclusion(report: Report, incident: Incident | None, conclusion: Concl
     postmortem["statements"].append(statement)
 
 
-def _add_model_conclusion(
-    report: Report, incident: Incident | None, conclusion: Conclusion, source: str, event: str
-) -> None:
-    postmortem: Postmortem = report["postmortem"]
-    if not conclusion["is_established"]:
-        model_notes.add_unproven_answer(postmortem, incident, conclusion)
-        return
-    marked = model_notes.mark_conclusion(conclusion)
-    if incident:
-        ours = model_notes.describe_own_finding(incident)
-        _add_conclusion(report, incident, marked, source, event)
-        model_notes.restore_findings(incident, ours)
-        model_notes.guard_steps(incident, marked)
-    else:
-        _add_conclusion(report, None, marked, source, event)
-        model_notes.guard_case_steps(postmortem, marked)
-    _correct_overview(postmortem, marked, source)
-
-
 def _has_established_cause(report: Report, notes: CaseNotes) -> bool:
     """Return whether the notes establish a cause.  An author's conclusions about other bundles do not count."""
-    conclusions = notes["conclusions"]
-    if not notes.get("by_model"):
-        conclusions = [one for one in conclusions if not is_foreign_reference(report, one["heading"])]
-    return any(one["cause"] and one["is_established"] for one in conclusions)
-
-
-def _list_rejected_repeats(postmortem: Postmortem, notes: CaseNotes) -> set[str]:
-    """Return the incidents that have a cause which the notes reject for one of them."""
-    rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
-    rows = (row["ids"] for row in postmortem["overview"])
-    return {name for ids in rows if not rejected.isdisjoint(ids) for name in ids}
+    established = (one for one in notes["conclusions"] if one["cause"] and one["is_established"])
+    return any(notes.get("by_model") or not is_foreign_reference(report, one["heading"]) for one in established)
 
 
 def _recount_open_errors(report: Report, notes: CaseNotes, quoted: Sequence[dict[str, Any]]) -> None:

@@ -29,7 +29,6 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     incident["noted"] = parts = note_parts.write_parts(conclusion)
     if {key for key, value in conclusion.items() if value} == {"heading", "incident", "summary"}:
         parts["is_only_title"] = True
-    _replace_title(incident, conclusion, parts, event)
     for key in ("impact", "state"):
         if key in parts:
             incident[key] = note_parts.write_entries(parts[key])
@@ -39,6 +38,7 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     else:
         is_removed = "evidence" in parts.get("removed_parts", ())
         incident["evidence"] = cited if is_removed else [*incident["evidence"], *cited]
+    _replace_title(incident, parts, event)
     if "cause" in parts or "steps" in parts:
         replace_steps(incident, parts.get("steps", ()))
     incident["done"] = note_parts.write_entries(*conclusion["actions"])
@@ -55,9 +55,7 @@ def withdraw_cause(incident: Incident, event: str, reason: str = "") -> None:
     _keep_automatic(incident)
     noted = incident.setdefault("noted", {})
     noted["cause"], incident["not_established"] = NOT_ESTABLISHED if reason else "", reason
-    if not noted.get("title"):
-        incident["title"] = incident["title"] | {"text": event}
-        incident["title"].pop("for_customer", None)
+    _replace_title(incident, noted, event)
     if reason:
         incident["grade"] = "failure"
         incident["timeline"] = [row for row in incident["timeline"] if row["kind"] not in ("cause", "repair")]
@@ -78,12 +76,12 @@ def _keep_automatic(incident: Incident) -> None:
         incident["automatic"] = deepcopy({key: value for key, value in incident.items() if key in REPLACED})
 
 
-def _replace_title(incident: Incident, conclusion: Conclusion, parts: NotedParts, event: str) -> None:
+def _replace_title(incident: Incident, parts: NotedParts, event: str) -> None:
     """Use the title from the notes, or only the event if the notes withdraw our title or our explanation."""
     title = parts.get("title", "").replace("`", "")
     if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
         incident["failure"].insert(0, incident["title"] | {"text": event})
-    if "title" in parts or conclusion["rejected"] or conclusion["cause"]:
+    if "title" in parts or "cause" in parts:
         incident["title"] = incident["title"] | {"text": title or event, "basis": NOTES if title else None}
         incident["title"].pop("for_customer", None)
 

@@ -7,7 +7,7 @@ from pcmklog.report.blocks.model import Block, Piece, Text, end_sentence, join_t
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.parts.nodes import CLOCKS_APART_S
-from pcmklog.words import IN_UTC, NOBODY, NODE_TIME, listing, natural
+from pcmklog.words import IN_UTC, NOBODY, NODE_TIME, listing, natural, version_key
 
 PRODUCTS = ("pacemaker", "corosync", "cman")
 MAX_NODES = 16
@@ -43,6 +43,8 @@ def describe_software(report: Report) -> str:
         for product, version in facts.get_versions(node, " (estimated)").items():
             if product in found and version:
                 found[product][version] = None
+    if all(version.endswith("(estimated)") for version in found["pacemaker"]):
+        found["pacemaker"] |= dict.fromkeys(_list_dc_versions(report) if found["pacemaker"] else ())
     products = [
         f"{facts.format_product_name(name)} {listing(_drop_estimates(own))}" for name, own in found.items() if own
     ]
@@ -54,6 +56,13 @@ def describe_software(report: Report) -> str:
     if stack == "stack not known":
         return software
     return f"{software} ({stack})" if software else stack
+
+
+def _list_dc_versions(report: Report) -> list[str]:
+    """Return the versions of Pacemaker that the CIB states, without their build numbers."""
+    rows = (row for row in facts.get_rows(report, "settings") if row.get("path") == "property.dc-version")
+    stated = (str(value).partition("-")[0] for row in rows for value in row["values"].values() if value)
+    return [version for version in stated if version_key(version)]
 
 
 def _describe_mixture(report: Report) -> str:
