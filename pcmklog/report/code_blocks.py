@@ -18,7 +18,7 @@ STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(rf"`*{OPENING_FENCE.pattern}"), re
 def fence_code(code: str, language: str = SHELL) -> str:
     """Return code between fences that are longer than any run of backticks in it."""
     fence = "`" * max((3, *(len(run) + 1 for run in re.findall("`+", code))))
-    return f"{fence}{"" if language == SHELL else language}\n{code}\n{fence}"
+    return f"{fence}{'' if language == SHELL else language}\n{code}\n{fence}"
 
 
 def split_code(text: str) -> Iterator[tuple[str, str]]:

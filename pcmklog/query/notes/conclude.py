@@ -75,10 +75,15 @@ def conclude_notes(
         writer.warn(*warning)
     if not conclusions:
         writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
+    bylines = [field for section in sections for field in section.select("byline")]
+    for field in (field for field in bylines if by_model or not is_removal(field.text)):
+        writer.warn(field.line, 'The only value is "Byline: none", which a model cannot use. The line is ignored.')
     warnings = sorted(writer.warnings, key=lambda warning: warning["line"])
     if by_model:
         return {"author": authors[0], "by_model": True, "conclusions": conclusions, "warnings": warnings}
     notes: CaseNotes = {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
+    if any(is_removal(field.text) for field in bylines):
+        notes["omits_byline"] = True
     if numbers := dict.fromkeys(field.text for section in sections for field in section.select("case")):
         notes["case"] = ", ".join(numbers)
     return notes

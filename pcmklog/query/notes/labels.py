@@ -5,7 +5,8 @@ import re
 from pcmklog.report.notes.anchors import is_anchor
 
 LABELS = {
-    "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
+    "author": "author", "byline": "byline",
+    "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
     "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
     "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
     "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
@@ -17,7 +18,7 @@ PART_LABELS = {
 }  # fmt: skip
 """Stored notes may have these words within a value, so they are labels only where no value can continue."""
 PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  # these can have paragraphs and lists
-HEADER = ("author", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
+HEADER = ("author", "byline", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 ZONE_LABELS = ("time zone", "timezone")  # these too
 TIMELINE_EDITS = ("hidden_entries", "reworded_entries", "kept_entries")

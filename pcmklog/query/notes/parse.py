@@ -142,7 +142,9 @@ class _Parser:
     def _find_header_label(self, text: str) -> str:
         """Return the label of a line that states the case or the time zone.  Only a case number may come later."""
         name, value = split_label(text)
-        if name in CASE_LABELS and ((CASE_NUMBER.fullmatch(value) and not text.startswith(name)) or self._is_in_header()):
+        if name in CASE_LABELS and (
+            (CASE_NUMBER.fullmatch(value) and not text.startswith(name)) or self._is_in_header()
+        ):
             return "case"
         return "zone" if name in ZONE_LABELS and self._is_in_header() else ""
 

@@ -87,7 +87,7 @@ def _add_conclusion(report: Report, incident: Incident | None, conclusion: Concl
     if incident:
         conclude_incident(incident, conclusion, source, event)
         if conclusion.get("is_whole_case"):
-            note_case.lift_from_incident(postmortem, incident, conclusion)
+            note_case.lift_from_incident(postmortem, incident)
         return
     statement = write_statement(conclusion, source, event)
     if conclusion.get("is_whole_case"):

@@ -122,16 +122,11 @@ def write_statements(writer: Writer) -> Iterator[Block]:
         blocks += (block for step in statement["steps"] for block in writer.write_step(step))
         blocks += write_withheld(writer, statement.get("withheld", ()))
         if blocks:
-            attribution = make_paragraphs(
-                plain(statement["attribution"] if writer.reader == "engineer" else ""), tone="quiet"
-            )
-            yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
+            source = plain(statement["attribution"] if writer.reader == "engineer" else "")
+            yield from make_section(writer.mark(statement["title"]), [*make_paragraphs(source, tone="quiet"), *blocks])
 
 
 def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
     """Return the parts of notes that are not for the customer; nothing for that reader."""
-    if writer.reader == "customer":
-        return []
-    return make_section(
-        "Notes that the customer does not see", (one for text in texts for one in writer.write_step(text))
-    )
+    blocks = (block for text in texts if writer.reader == "engineer" for block in writer.write_step(text))
+    return make_section("Notes that the customer does not see", blocks)

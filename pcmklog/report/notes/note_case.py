@@ -6,14 +6,13 @@ from pcmklog.report.facts import Report, format_cluster_name
 from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement, has_disputing_part
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_incident import withdraw_steps
-from pcmklog.report.notes.note_steps import list_replaced_kinds
 from pcmklog.report.notes.note_types import Conclusion
 from pcmklog.report.notes.timeline_edits import edit_timeline, select_added_events
 
-REPLACED = ("title", "result", "mood", "summary", "actions", "other_events", "paste")
+REPLACED = ("title", "result", "mood", "summary", "actions", "other_events", "paste", "reactions", "narrative")
 
 
-def lift_from_incident(postmortem: Postmortem, main: Incident, conclusion: Conclusion) -> None:
+def lift_from_incident(postmortem: Postmortem, main: Incident) -> None:
     """Make the final state and the risks that an author gives for the main incident those of the whole report."""
     _keep_automatic(postmortem)
     postmortem["noted"] = parts = NotedParts()
@@ -22,7 +21,7 @@ def lift_from_incident(postmortem: Postmortem, main: Incident, conclusion: Concl
             parts[key] = main["noted"].pop(key)
     if "steps" in main["noted"]:  # they also replace our steps for the small incidents
         parts["steps"] = {kind: [] for kind in main["noted"]["steps"]}
-        parts["replaced_steps"] = list_replaced_kinds(conclusion)
+        parts["replaced_steps"] = [*parts["steps"]]
     if "timeline" in main["noted"].get("removed_parts", ()):
         postmortem["other_events"] = []
 
@@ -56,6 +55,24 @@ def withdraw_review_title(report: Report) -> None:
         postmortem["title"] = format_cluster_name(report)
 
 
+def keep_open_work(postmortem: Postmortem) -> None:
+    """Remove the steps that belong to no incident, except those that finish planned work."""
+    open_work = {step for entry in postmortem.get("planned_work", ()) for step in entry["actions"]}
+    postmortem["actions"] = [step for step in postmortem["actions"] if step in open_work]
+
+
+def withdraw_interpretations(postmortem: Postmortem) -> None:
+    """Keep only the record of what happened outside the incidents, because an author explains the whole case."""
+    keep_open_work(postmortem)
+    postmortem["reactions"] = []
+    if narrative := postmortem.get("narrative"):
+        narrative["interruption_totals"] = []
+        for line in narrative["interruptions"]:
+            line["reason"] = []
+        for row in narrative.get("interruption_rows", ()):
+            row["reason"], row["is_planned"] = [], False
+
+
 def withdraw_replaced(postmortem: Postmortem) -> None:
     """Remove from the plain keys what an author's parts replace, which includes steps of all incidents."""
     parts = postmortem.get("noted", {})
@@ -63,14 +80,13 @@ def withdraw_replaced(postmortem: Postmortem) -> None:
         postmortem["title"] = postmortem["result"] = title
     if "state" in parts:
         postmortem["summary"] = []
-    if "steps" not in parts:
-        return
-    if "now" in parts["replaced_steps"]:  # the steps that belong to no incident are of this kind
+    kinds = parts.get("replaced_steps", ())
+    if "now" in kinds:  # the steps that belong to no incident are of this kind
         postmortem["actions"] = []
         if paste := postmortem.get("paste"):
             paste["step"] = ""
-    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
-        withdraw_steps(incident, parts)
+    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())) if kinds else ():
+        withdraw_steps(incident, kinds)
 
 
 def _keep_automatic(postmortem: Postmortem) -> None:

@@ -1,6 +1,6 @@
 """Replace the parts of an incident with an author's conclusion.  What is replaced stays under `automatic`."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from copy import deepcopy
 from typing import Final
 
@@ -63,12 +63,12 @@ def withdraw_cause(incident: Incident, event: str, reason: str = "") -> None:
     replace_steps(incident)
 
 
-def withdraw_steps(incident: Incident, case: NotedParts) -> None:
+def withdraw_steps(incident: Incident, kinds: Collection[str]) -> None:
     """Take from an incident those of our steps that the steps for the whole case replace."""
     _keep_automatic(incident)
     noted = incident.setdefault("noted", {})
-    noted["steps"] = {kind: [] for kind in case["steps"]} | noted.get("steps", {})
-    replace_steps(incident, case["steps"])
+    noted["steps"] = {kind: [] for kind in kinds} | noted.get("steps", {})
+    replace_steps(incident, kinds)
 
 
 def _keep_automatic(incident: Incident) -> None:

@@ -1,12 +1,12 @@
 """Turn a conclusion into the parts, entries and statements that the reports print."""
 
 from collections.abc import Sequence
+from itertools import filterfalse
 
 from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import extract_opening, join_texts, omit_code
 from pcmklog.report.narrative.keys.types import MAX_WHOLE_MESSAGE, NOTES, Entry, NotedParts, Statement, make_entry
 from pcmklog.report.notes.note_phrases import is_removal
-from pcmklog.report.notes.note_steps import list_replaced_kinds, read_steps
 from pcmklog.report.notes.note_types import STEP_PARTS, TEXT_PARTS, CheckedCitation, Conclusion, NotedEvent
 from pcmklog.report.quotations import format_message
 from pcmklog.words import full_stop, list_first
@@ -24,8 +24,9 @@ def write_parts(conclusion: Conclusion) -> NotedParts:
     for key in TEXT_PARTS:
         if key in conclusion and (text := conclusion[key]):
             parts[key] = "" if is_removal(text) else text
-    if steps := read_steps(conclusion):
-        parts["steps"], parts["replaced_steps"] = steps, list_replaced_kinds(conclusion)
+    steps = {kind: [*filterfalse(is_removal, conclusion[kind])] for kind in STEP_PARTS if conclusion[kind]}
+    if steps:  # the value `none` gives an empty list, and an empty field gives no key
+        parts["steps"], parts["replaced_steps"] = steps, [*steps]
     if "removed_parts" in conclusion:
         parts["removed_parts"] = conclusion["removed_parts"]
     return parts

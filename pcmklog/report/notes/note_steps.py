@@ -5,14 +5,7 @@ from collections.abc import Collection
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
 from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem
-from pcmklog.report.notes.note_phrases import is_removal
-from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
-
-
-def read_steps(conclusion: Conclusion) -> dict[str, list[str]]:
-    """Return an author's steps by kind.  The value `none` gives an empty list, and an empty field gives no key."""
-    written = {"now": conclusion["now"], "fix": conclusion["fix"], "prevention": conclusion["prevention"]}
-    return {kind: [step for step in steps if not is_removal(step)] for kind, steps in written.items() if steps}
+from pcmklog.report.notes.note_types import STEP_PARTS
 
 
 def list_noted_steps(parts: NotedParts) -> list[str]:

@@ -76,6 +76,7 @@ class CaseNotes(TypedDict):
 
     author: str
     case: NotRequired[str]  # the number of the support case
+    omits_byline: NotRequired[bool]  # the customer's copy does not name the author
     by_model: NotRequired[bool]  # a language model wrote them
     conclusions: list[Conclusion]
     warnings: list[NoteWarning]

@@ -200,7 +200,11 @@ def test_a_step_replaces_only_its_kind(planned, heading, label, kept):
 @pytest.mark.parametrize("kind", ["one", "several", "healthy"])
 @pytest.mark.parametrize(
     "notes",
-    ["Cause: A cable.\nNow: Call us.", "Cause: A cable.\nFix: Call us.", "Now: none\nFix: Call us.\nPrevent: none"],
+    [
+        "Cause: A cable.\nNow: Call us.",
+        "Cause: A cable.\nNow: none\nFix: Call us.",
+        "Now: none\nFix: Call us.\nPrevent: none",
+    ],
 )
 def test_an_author_can_replace_all_steps(request, kind, notes):
     assert cut(write(request.getfixturevalue(kind)(notes)), "What to do") in ("1. Call us.", "Call us.")
@@ -209,8 +213,8 @@ def test_an_author_can_replace_all_steps(request, kind, notes):
 def test_prevention_follows_the_steps_that_restore_the_service(several):
     report = several("Cause: A cable.\nPrevent: Call us.")
     before = several("Remark: x")["postmortem"]["incidents"]
-    assert all(incident["now"] for incident in before)
-    assert [one["now"] for one in report["postmortem"]["incidents"]] == [one["now"] for one in before]
+    assert all(incident["essential_steps"] for incident in before)
+    assert [one["now"] for one in report["postmortem"]["incidents"]] == [one["essential_steps"] for one in before]
     assert re.search(r"\n\nFor all incidents:\n\n\d+\. Call us\.$", cut(write(report), "What to do"))
     assert list_warnings(report) == []
 
@@ -248,7 +252,10 @@ def test_a_text_keeps_its_paragraphs_lists_and_code(one):
 
 @pytest.mark.parametrize("steps", ["Fix: Check:\n- a\n- b\nFix: Wait.", "Fix:\n1. Check:\n   - a\n   - b\n2. Wait."])
 def test_a_step_can_have_a_list(one, steps):
-    assert cut(write(one(f"Cause: A cable.\n{steps}")), "What to do") == "1. Check:\n\n   - a\n   - b\n\n2. Wait."
+    assert (
+        cut(write(one(f"Cause: A cable.\nNow: none\n{steps}")), "What to do")
+        == "1. Check:\n\n   - a\n   - b\n\n2. Wait."
+    )
 
 
 @pytest.mark.parametrize(

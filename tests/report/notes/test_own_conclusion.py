@@ -79,7 +79,7 @@ def test_a_cause_of_the_whole_case_leaves_none_of_our_interpretations(several, f
     assert re.findall("Our (?:cause|repair|lesson|search)|Root cause|root cause|Not established", shown) == []
 
 
-def test_planned_work_and_the_reasons_of_other_outages_give_way_to_a_cause(several):
+def test_planned_work_gives_way_to_a_cause(several):
     def add_work(report):
         report = deepcopy(report)
         work = {"text": "Our view of the work.", "brief": "Our view of the work.", "began": "", "outcome": "unfinished"}
@@ -118,7 +118,7 @@ def test_only_a_person_can_leave_out_the_byline(several):
     for notes in ("Author: a language model\nByline: none", "Author: Dana\nByline: Support"):
         report = several(f"{notes}\nCause: A cable.")
         assert "omits_byline" not in report["case_notes"]
-        assert "Byline" in list_warnings(report)[0]
+        assert "Byline" in "".join(list_warnings(report))
 
 
 @pytest.mark.parametrize("code", ["```ini\nAfter=a\n```", "~~~INI\nAfter=a\n~~~", "{code:ini}\nAfter=a\n{code}"])

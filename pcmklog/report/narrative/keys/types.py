@@ -343,6 +343,7 @@ class Steps(TypedDict):
     key_steps: NotRequired[list[KeyStep]]  # the outline of the automatic plan
     precautions: NotRequired[list[str]]  # the warnings, without which no later step may be shown
     closing_steps: NotRequired[list[str]]  # those that take the place of a runbook
+    essential_steps: NotRequired[list[str]]  # those that protect data or restore the service
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
 
 

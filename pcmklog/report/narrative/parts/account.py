@@ -184,6 +184,8 @@ class Account:
         rows = [*map(KeyedEvent, list_event_keys(events), events, strict=False)]
         if self._drops_cause:
             rows = [row for row in rows if not row.event["is_cause"] or "noted_text" in row.event]
+        if self.is_overruled:  # the event stays in the record, but the chart must not mark it as the cause
+            rows = [row._replace(event={**row.event, "is_cause": False}) for row in rows]
         rows = [*select_shown_rows(rows)]
         added = select_added_events([row.event for row in rows], self.incident.get("noted_events", ()))
         rows += (KeyedEvent(locate_event(event) if event["text"] else "", event) for event in added)
