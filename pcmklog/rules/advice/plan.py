@@ -52,6 +52,7 @@ APPLYING_RUNBOOKS = frozenset(
     ("cib-saved", "corosync-reloaded", "node-restarted", "pacemaker-restarted", "resource-restarted")
 )
 """Unless a service waits for them, these runbooks only prepare a repair or make it take effect."""
+DATA_CHECKS = frozenset(("check-interrupted-stop", "storage-early-by-unit", "storage-logged-out"))  # of the catalogue
 AS_IN_PREVIOUS_STEP = f"{CAUTION} The warning in the previous step also applies to the following change."
 NOTHING_LEFT = AdviceStep(
     "No action is needed, because the problem was over before the end of the logs.", effect="reads"
@@ -89,7 +90,8 @@ class Action(NamedTuple):
     @property
     def is_essential(self) -> bool:
         """Whether it protects data or restores a service or a node, and so stays next to an author's conclusion."""
-        if self.stage in (Stage.HAZARD, Stage.GOAL) or self.guards_data or self.is_decision or self.is_completion:
+        protects_data = self.stage == Stage.HAZARD or self.guards_data or not DATA_CHECKS.isdisjoint(self.origin)
+        if protects_data or self.stage == Stage.GOAL or self.is_decision or self.is_completion:
             return True
         if self.stage == Stage.RUNBOOK:
             return self.restores or APPLYING_RUNBOOKS.isdisjoint(self.origin)

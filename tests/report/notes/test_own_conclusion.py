@@ -44,6 +44,7 @@ def several(tmp_path_factory):
         (Action(AdviceStep("Read the log.", effect="reads")), False),
         (Action(AdviceStep("Raise the timeout.", effect="changes"), restores=False), False),
         (Action(AdviceStep("Check the data.", effect="reads"), restores=False, is_completion=True), True),
+        (Action(AdviceStep("Check the data.", effect="reads"), origin=("check-interrupted-stop",)), True),
         (Action(AdviceStep("End standby."), restores=False, stage=Stage.RUNBOOK, origin=("standby-ended",)), True),
         (Action(AdviceStep("Reload."), restores=False, stage=Stage.RUNBOOK, origin=("corosync-reloaded",)), False),
     ],
