@@ -213,7 +213,8 @@ def test_notes_on_a_redacted_prompt_come_back_with_the_true_names(run, folder, t
     heading = re.search("^## .*", prompt, re.MULTILINE)[0]
     (tmp_path / "notes.md").write_text(NOTES.replace("alpha1", "node1").replace("## f1", heading))
     result = run("analyze", folder, "--notes", tmp_path / "notes.md", "--map", names, "-f", "json", "-o", "-")
-    assert (result.returncode, result.stderr) == (1, "")
+    assert result.returncode == 1
+    assert re.fullmatch(r"pcmklog: the notes drop this step: .* on alpha1: .*\n", result.stderr)
     assert json.loads(result.stdout)["postmortem"]["incidents"][0]["title"]["text"].startswith("bond0 of alpha1")
 
 

@@ -16,10 +16,10 @@ from pcmklog.report.notes.restatements import withdraw_chart_labels
 from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events
 
 DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evidence", "key_lines", "nearby", "worse"
-ABOUT_STEPS: Final = "actions", "key_steps", "precautions", "closing_steps", "essential_steps", "for_engineer"
+ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "essential_steps", "repair_steps", "for_engineer"
 REPLACED = frozenset(
     {"title", "impact", "state", "grade", "not_established", "changes_since", "timeline", "waterfall", "chart"}
-    | {"step_table", *DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "verification", "steps_remark"}
+    | {"step_table", *DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "actions", "verification", "steps_remark"}
 )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
-from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem
+from pcmklog.report.narrative.keys.types import NOTES, Incident, NotedParts, Postmortem
 from pcmklog.report.notes.note_types import STEP_PARTS
 
 
@@ -30,7 +30,7 @@ def replace_steps(incident: Incident, kinds: Collection[str] = ()) -> None:
         incident[kind] = [*dict.fromkeys((*warnings, *own, *others))]
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["plan"] = list_plan_steps(incident["now"], incident["fix"])
-    for key in ("precautions", "closing_steps", "essential_steps", "for_engineer"):
+    for key in ("precautions", "closing_steps", "essential_steps", "repair_steps", "for_engineer"):
         incident[key] = [step for step in ours.get(key, ()) if step in kept]
     has_new_start = incident["now"] != ours["now"] or kept.isdisjoint(ours["actions"])
     if has_new_start or any(key_step["step"] not in kept for key_step in incident.get("key_steps", ())):
@@ -50,6 +50,9 @@ def _select_kept_steps(incident: Incident, replaced: Collection[str]) -> set[str
         kept.update(ours.get("essential_steps", ()))
     elif not kept.isdisjoint(ours["fix"]):  # our fix is not safe without its warnings
         kept.update(ours.get("precautions", ()), ours.get("closing_steps", ()))
+    is_rejected = any(entry.get("basis") == NOTES for entry in incident["ruled_out"])
+    if not has_our_cause and ours["grade"] == "cause" and (is_rejected or incident["grade"] != "cause"):
+        kept.difference_update(ours.get("repair_steps", ()))  # the repair of a wrong cause restores nothing
     return kept
 
 

@@ -90,12 +90,16 @@ class Action(NamedTuple):
     @property
     def is_essential(self) -> bool:
         """Whether it protects data or restores a service or a node, and so stays next to an author's conclusion."""
-        protects_data = self.stage == Stage.HAZARD or self.guards_data or not DATA_CHECKS.isdisjoint(self.origin)
-        if protects_data or self.stage == Stage.GOAL or self.is_decision or self.is_completion:
-            return True
         if self.stage == Stage.RUNBOOK:
             return self.restores or APPLYING_RUNBOOKS.isdisjoint(self.origin)
-        return self.restores and (self.step.effect != "reads" or self.is_preamble)
+        return self.holds_for_any_cause or (self.restores and self.step.effect != "reads")
+
+    @property
+    def holds_for_any_cause(self) -> bool:
+        """Whether it follows from the state of the cluster and its data, and is not a repair of our cause."""
+        protects_data = self.guards_data or self.is_decision or not DATA_CHECKS.isdisjoint(self.origin)
+        is_recovery = self.is_completion or (self.is_preamble and self.restores)
+        return protects_data or is_recovery or self.stage in (Stage.HAZARD, Stage.RUNBOOK, Stage.GOAL)
 
 
 class Plan(NamedTuple):

@@ -23,7 +23,7 @@ def give_diagnosis(incident):
     now, fix = [f"Our search {name}.", f"Our start {name}."], [f"Our warning {name}.", f"Our repair {name}."]
     fix.append(f"Our unstandby {name}.")
     incident.update(now=now, fix=fix, actions=[*now, *fix], prevention=[f"Our lesson {name}."], grade="cause")
-    incident.update(precautions=[fix[0]], essential_steps=[now[1], fix[0], fix[2]])
+    incident.update(precautions=[fix[0]], essential_steps=[now[1], fix[0], fix[2]], repair_steps=[*now, fix[1]])
     narrative, cause = incident["narrative"], [f"Our cause of {name}."]
     narrative.update(is_established=True, title=cause, cause=cause, cause_sentences=[cause])
     narrative["brief"]["cause_heading"] = narrative["brief"]["cause"] = cause
@@ -58,7 +58,7 @@ def test_a_step_is_essential_if_it_protects_or_restores(action, is_essential):
     [
         ("Fix: Call us.", "search start warning unstandby lesson"),
         ("Cause: A cable.", "start warning unstandby"),
-        ("Rejected: It came later.", "start warning unstandby"),
+        ("Rejected: It came later.", "warning unstandby"),
         ("Cause: A cable.\nFix: Call us.", "start warning unstandby"),
         ("Cause: A cable.\nNow: Call us.", ""),
         ("Cause: A cable.\nNow: none", ""),

@@ -169,6 +169,7 @@ def write_plan(plan: Plan) -> Steps:
         "precautions": [step.text for step in plan.select(Stage.HAZARD)],
         "closing_steps": [step.text for step in plan.select(Stage.GOAL)],
         "essential_steps": [action.step.text for action in plan.actions if action.is_essential],
+        "repair_steps": [action.step.text for action in plan.actions if not action.holds_for_any_cause],
         "required_steps": plan.required,
     }
 

@@ -344,6 +344,7 @@ class Steps(TypedDict):
     precautions: NotRequired[list[str]]  # the warnings, without which no later step may be shown
     closing_steps: NotRequired[list[str]]  # those that take the place of a runbook
     essential_steps: NotRequired[list[str]]  # those that protect data or restore the service
+    repair_steps: NotRequired[list[str]]  # those that find or remove the cause, and are wrong for another one
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
 
 
