@@ -132,14 +132,12 @@ def _date_stops(store: Store, services: Sequence[Course], config: Config, lines:
             seen = Onset.seen(effect.ts, sign, onset.event, is_coarse=effect.is_coarse)
             outage.onset, outage.stop_requested = seen._replace(line=effect.line), onset.ts
             _move_last_change(service, onset.event, effect)
-        elif is_clean and stop.until - stop.since >= SLOW_STOP_S and _may_be_unit(service.name, config):
-            unknown.append((outage, stop))
+        elif stop.until - stop.since >= SLOW_STOP_S:
+            is_stopped_unit = outage.stopped is not None and config.get(service.name, {}).get("class") in UNIT_CLASSES
+            if is_stopped_unit or (is_clean and service.name not in config):
+                unknown.append((outage, stop))
     for outage, stop in unknown[:MAX_UNKNOWN_STOPS]:
         _bound_unknown_stop(store, outage, stop, is_configured=stop.resource in config)
-
-
-def _may_be_unit(resource: str, config: Config) -> bool:
-    return resource not in config or config[resource].get("class") in UNIT_CLASSES
 
 
 def _bound_unknown_stop(store: Store, outage: Downtime, stop: Period, *, is_configured: bool) -> None:
@@ -151,7 +149,8 @@ def _bound_unknown_stop(store: Store, outage: Downtime, stop: Period, *, is_conf
     changes = [change for change in changes if not (is_configured and change.unit)]
     latest = max((change.ts for change in changes if change.action == "stopping"), default=stop.since)
     if latest - stop.since >= SLOW_STOP_S:
-        outage.onset = outage.onset._replace(latest=latest, sign="slow stop")
+        sign = "slow stop" if outage.cause == "stopped" else outage.onset.sign
+        outage.onset = outage.onset._replace(latest=latest, sign=sign)
 
 
 def _bound_hung_primaries(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:

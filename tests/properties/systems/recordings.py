@@ -1,24 +1,40 @@
-"""The recordings that are converted."""
+"""The recordings that are converted, and the conversions that are known to give a weaker answer."""
 
 import tomllib
 from pathlib import Path
+from random import Random
 
+from tests.properties.systems.logs import SYSTEMS
 from tests.support.paths import SAMPLES
 
 TABLES = tomllib.loads(Path(__file__).with_name("recordings.toml").read_text("utf-8"))
 
 
-def name_recording(path):
-    """Return a name such as `ordering/late-database`, or `lab/startup/run_folder_gone` for a case of the lab."""
-    relative = path.relative_to(SAMPLES)
-    return str(relative.parent) if relative.parts[0] == "lab" else str(relative).partition(".tar")[0]
+def find_archive(recording):
+    """Return the archive of a recording, such as `ordering/late-database` or `lab/startup/run_folder_gone`."""
+    (path,) = SAMPLES.glob(f"{recording}/*.tar.*" if recording.startswith("lab/") else f"{recording}.tar.*")
+    return path
 
 
-def list_recordings():
-    """Return the archives of each kind of fault.  A case that consists of several archives is omitted."""
-    kinds = {}
-    for kind, patterns in TABLES["kinds"].items():
-        for path in sorted(path for pattern in patterns for path in SAMPLES.glob(pattern)):
-            if not path.is_relative_to(SAMPLES / "lab") or len([*path.parent.glob("*.tar.*")]) == 1:
-                kinds.setdefault(path, kind)
-    return {kind: [path for path in kinds if kinds[path] == kind] for kind in TABLES["kinds"]}
+def list_conversions():
+    """Return each pair of a recording and a system."""
+    return [(recording, system) for names in TABLES["kinds"].values() for recording in names for system in SYSTEMS]
+
+
+def draw_conversions(seed):
+    """Return one conversion for each kind of fault, each to another system."""
+    random = Random(seed)
+    systems = random.sample(sorted(SYSTEMS), len(SYSTEMS))
+    return [(random.choice(names), system) for names, system in zip(TABLES["kinds"].values(), systems, strict=True)]
+
+
+def list_known_aspects(recording, system):
+    """Return which of the cause, the outages and the steps are known to differ in a conversion."""
+    entries = (entry for entry in TABLES["weaker"] if recording in entry["recordings"] and system in entry["systems"])
+    return {aspect for entry in entries for aspect in entry["aspects"]}
+
+
+def find_known_fault(recording, system):
+    """Return the fault in pcmklog that makes a conversion differ, or None."""
+    faults = (entry for entry in TABLES["fault"] if recording == entry["recording"] and system in entry["systems"])
+    return next((entry["reason"] for entry in faults), None)
