@@ -54,10 +54,10 @@ def list_events(sample):
 
 def test_the_timeline_has_the_step_that_broke_the_order_and_the_move_back():
     events, text = list_events("ordering/mount-gone.tar.xz"), write_postmortem("ordering/mount-gone.tar.xz")
-    assert events[1] == ("10:48:44", "systemd stopped srv-spool.mount.")
+    assert events[1] == ("10:48:44", "The service manager systemd stopped srv-spool.mount.")
     assert events[-2:] == [
-        ("10:49:21", "**mail went down for the move to mq2.**"),
-        ("10:49:24", "**mail was running again.**"),
+        ("10:49:21", "**Service mail went down for the move to mq2.**"),
+        ("10:49:24", "**Service mail was running again.**"),
     ]
     assert re.search(r"\| 10:49:21[^|]*\| 3 seconds[^|]*\| The service moved back", text)
 

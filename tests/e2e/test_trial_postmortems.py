@@ -297,11 +297,11 @@ def test_a_fencing_is_in_the_headline_and_the_impact(read):
 
 
 def test_a_removed_address_is_down_from_its_removal(read):
-    assert "| about 17:47:41 | prd7a | **cache went down.** |" in read("pair9121", 11)
+    assert "| about 17:47:41 | prd7a | **Service cache went down.** |" in read("pair9121", 11)
 
 
 def test_an_interface_that_goes_down_takes_the_addresses_of_its_network_along(read):
-    assert "| about 13:12:57 | lima | **shop went down.** |" in read("trio9102", 1)
+    assert "| about 13:12:57 | lima | **Service shop went down.** |" in read("trio9102", 1)
 
 
 def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):

@@ -7,6 +7,7 @@ from pcmklog.report.narrative.types import EventLine
 
 NOUNS_BY_SUBJECT = {"software": "Daemon", "fencing": "Daemon", "membership": "Nodes", "administration": "Package"}
 NOUNS_BY_KIND = {"service-started": "Service", "maintenance-began": "Node"}
+NOUNS_BY_PROGRAM = {"systemd": "The service manager", "sbd": "Daemon", "pcs": "The tool"}
 
 
 def add_noun(row: EventLine, report: IncidentReport | None = None) -> None:
@@ -39,4 +40,5 @@ def _classify_evidence(row: EventLine, report: IncidentReport, *, is_name: bool)
         return "Resource"
     if name.islower() and any(name == finding.daemon for finding in findings):
         return "Daemon"
-    return "Program" if is_name and any(isinstance(claim, ProgramLogged) for claim in report.cause) else ""
+    is_program = is_name and any(isinstance(claim, ProgramLogged) for claim in report.cause)
+    return NOUNS_BY_PROGRAM.get(name, "Program" if is_program else "")
