@@ -491,7 +491,10 @@ def _list_unreached(goal: Goal, action: Action, state: FinalState) -> Iterator[G
     for own in (fit_goal(goal._replace(nodes=(node,)), state) for node in goal.nodes):
         standing = state.nodes.get(own.node)
         is_apart = own.name == NODE_RUNS and standing == "separated"
-        if not is_apart and (standing != "member" or state.started.get(("", own.node), -inf) <= since):
+        started = state.started.get(("", own.node), -inf)
+        # With whole seconds, the start that ended a fault has the same time as that end.
+        has_started_since = started >= since if own.name == NODE_RUNS else started > since
+        if not is_apart and (standing != "member" or not has_started_since):
             yield own
 
 
