@@ -282,7 +282,9 @@ def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_b
     assert "systemctl enable pacemaker" in text
     assert "fir was out of the cluster from 20:43:50 to 20:44:48" in text
     assert "No fix is logged" in cut(text, "Other incidents")
-    assert "| 20:44:21 | fir | The node rejoined the Corosync membership." in text
+    rejoined = "The node rejoined the Corosync membership."
+    assert rejoined in read("four9130", 4, view="json")
+    assert rejoined not in cut(text, "Timeline")  # of the main incident, which does not concern fir
 
 
 def test_the_unit_that_holds_a_port_is_stopped_and_the_result_is_checked(read):
