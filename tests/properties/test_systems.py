@@ -13,7 +13,6 @@ from tests.properties.systems.recordings import (
     TABLES,
     draw_conversions,
     find_archive,
-    find_known_fault,
     list_conversions,
     list_known_aspects,
 )
@@ -42,9 +41,6 @@ def check_conversion(recording, system, directory):
     # A weaker answer can have other steps, such as those that look for the cause.
     assert [found for found in differences if not found.is_weaker and found.aspect != "steps"] == []
     aspects = {found.aspect for found in differences}
-    if fault := find_known_fault(recording, system):
-        assert aspects == {"steps"}, differences
-        pytest.xfail(fault)
     assert aspects == list_known_aspects(recording, system), differences
 
 

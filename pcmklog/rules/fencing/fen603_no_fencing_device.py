@@ -135,7 +135,9 @@ where m.role = 'messaging' and m.ended is not null and m.how in ('killed', 'lost
   )
   and not exists (
     select 1 from life p where p.node = m.node and p.role = 'mcp'
-      and (p.stopping_event < m.ended_event or p.stopping < m.stopping and p.ended <= m.stopping)
+      and (p.stopping_event < m.ended_event or p.stopping < m.stopping and p.ended <= m.stopping
+        -- If the log ends before Corosync's own stop, that stop is inferred from the shutdown of the host.
+        or m.how = 'stopped' and m.stopping is null and p.how = 'stopped' and p.ended <= m.ended)
       and coalesce(p.ended, m.ended) > m.ended - 300
   )
   and exists (

@@ -15,13 +15,13 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence, select_departures
 from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.nodes.returns import (
     EARLY_LINES_S,
     read_returns,
 )
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
-from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.resources.held_stops import find_running_stop
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs

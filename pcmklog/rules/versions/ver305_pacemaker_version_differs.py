@@ -26,9 +26,10 @@ from itertools import islice
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
 from pcmklog.state.releases.gates import list_kinds, select_gates
-from pcmklog.state.releases.installed import find_remote_nodes, list_releases
+from pcmklog.state.releases.installed import list_releases
 from pcmklog.store import Query, Store
 from pcmklog.words import NOBODY, clock, listing, times, version_key
 

@@ -6,7 +6,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.intervals import group_intervals
-from pcmklog.state.releases.installed import find_remote_nodes
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store

@@ -16,6 +16,7 @@ from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.misnamed import find_misnamed_run
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.nodes.returns import Returns, read_returns
 from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, EndSign, read_runs
 from pcmklog.store import Row, Store, once
@@ -244,11 +245,15 @@ def _list_quorate_times(store: Store, node: str) -> list[float]:
 
 
 def _list_reported_members(store: Store, with_views: Collection[str]) -> list[tuple[str, float | None]]:
-    """Return the peers that Pacemaker reported as members, with the times, on nodes that have no membership views."""
+    """Return the peers that Pacemaker reported as members, with the times, where no membership view can show them.
+
+    That is the case if the reporting node has no views, and for a remote node, which is no member of Corosync.
+    """
+    remote_nodes = find_remote_nodes(store)
     return [
         (get_first_field(event, "node"), event.ts)
         for event in store.events("node.state", "node.status")
-        if event.node not in with_views
+        if (event.node not in with_views or get_first_field(event, "node") in remote_nodes)
         and get_first_field(event, "state") == "member"
         and get_first_field(event, "node") != event.node
     ]

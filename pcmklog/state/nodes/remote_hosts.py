@@ -31,3 +31,11 @@ def map_remote_hosts(store: Store) -> dict[str, str]:
             if is_alone and len(candidates) == 1 and (host := candidates.pop()):
                 found[name] = host
     return found
+
+
+def find_remote_nodes(store: Store) -> set[str]:
+    """Return the nodes that run Pacemaker Remote, have only its package, or that a controller names as such."""
+    remote, full = ({row.node for row in store.settings("packages", name)} for name in ("pacemaker-remote", "corosync"))
+    remote |= {event.fields.get("node") for event in store.events("remote.announced", "controller.remote_lost")}
+    stacks = {row.name: row.stack for row in store.table("node")}
+    return {node for node, stack in stacks.items() if stack == "remote" or (not stack and node in remote - full)}

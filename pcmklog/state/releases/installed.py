@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event, Line
 from pcmklog.state.membership.tenures import date_removals
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
 from pcmklog.state.status.status_facts import AT_ONCE
 from pcmklog.store import Store
@@ -126,14 +127,6 @@ def list_releases(store: Store, product: Product, at: float | None = None) -> li
         for node, (version, proof) in sorted(stated.items())
         if version_key(version) and (product == "pacemaker" or node not in remote)
     ]
-
-
-def find_remote_nodes(store: Store) -> set[str]:
-    """Return the nodes that run Pacemaker Remote, have only its package, or that a controller names as such."""
-    remote, full = ({row.node for row in store.settings("packages", name)} for name in ("pacemaker-remote", "corosync"))
-    remote |= {event.fields.get("node") for event in store.events("remote.announced", "controller.remote_lost")}
-    stacks = {row.name: row.stack for row in store.table("node")}
-    return {node for node, stack in stacks.items() if stack == "remote" or (not stack and node in remote - full)}
 
 
 def _find_unannounced(store: Store, at: float | None) -> set[str]:

@@ -11,8 +11,8 @@ from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import list_lapses
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
-from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import SETTLING_S, list_behind, list_lags
 from pcmklog.state.replication.primaries import list_manual_promotions

@@ -32,9 +32,3 @@ def list_known_aspects(recording, system):
     """Return which of the cause, the outages and the steps are known to differ in a conversion."""
     entries = (entry for entry in TABLES["weaker"] if recording in entry["recordings"] and system in entry["systems"])
     return {aspect for entry in entries for aspect in entry["aspects"]}
-
-
-def find_known_fault(recording, system):
-    """Return the fault in pcmklog that makes a conversion differ, or None."""
-    faults = (entry for entry in TABLES["fault"] if recording == entry["recording"] and system in entry["systems"])
-    return next((entry["reason"] for entry in faults), None)
