@@ -116,3 +116,11 @@ def test_what_syslog_lacks_until_its_start_in_a_slow_boot_is_only_a_note(tmp_pat
     files = {"n1/syslog": [*before, *after], "n1/journal.log": [*before, *lost, *after]}
     store = loaded(tmp_path, {name: write_syslog(lines) for name, lines in files.items()})
     assert [finding.severity for finding in log_gap(store)] == ["info"]
+
+
+@pytest.mark.parametrize("written", [11.1, 12.1])
+def test_the_backlog_of_a_boot_does_not_follow_a_line_that_only_the_journal_has(tmp_path, written):
+    journal = "".join(f"2026-11-02T10:00:10+00:00 n1 corosync[40]:   {text}\n" for text in (STARTED, READY))
+    journal += "2026-11-02T10:00:30+00:00 n1 systemd[1]: Started job.service - Job.\n"
+    syslog = write_syslog([(written, f"corosync[40]:   {STARTED}"), (written + 0.01, RSYSLOG)])
+    assert list_starts(tmp_path, {"n1/journal.log": journal, "n1/messages": syslog}) == [10]

@@ -19,7 +19,7 @@ from operator import attrgetter, itemgetter
 import numpy as np
 
 from pcmklog.ingest.identity.routine import skip_quiet_routine
-from pcmklog.ingest.time.backlog import BACKLOG_S, order_backlogs
+from pcmklog.ingest.time.backlog import BACKLOG_S, MARK_LATE_COPIES, order_backlogs
 from pcmklog.ingest.time.event_order import restore_file_order
 from pcmklog.store import Row, Store
 
@@ -79,6 +79,7 @@ def _match_facts(store: Store) -> None:
     )
     if any(joined["is_late"]):
         store.script("overtaken")
+    store.execute(MARK_LATE_COPIES)
     store.execute("drop table slot; drop table joined")
 
 

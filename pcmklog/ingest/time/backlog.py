@@ -35,6 +35,20 @@ update fact set logged = bound.logged from (
 where bound.id = fact.id and bound.logged < fact.logged
 """,  # noqa: S608 - of constants
 )
+# A more precise timestamp usually dates an event, but not one of a backlog that is later than the journal's second.
+MARK_LATE_COPIES = Query(
+    requires="backlog_start",
+    sql=f"""
+update same_fact set is_late = true where fact in (
+  select f.id from fact f
+  asof join (from backlog_start where is_of_syslog) b on b.source = f.source and b.node = f.node and b.line > f.line
+  join same_fact own on own.fact = f.id join same_fact other on other.leader = own.leader
+  join fact journal on journal.id = other.fact join source s on s.id = journal.source
+  where b.logged - f.logged <= {BACKLOG_S} and journal.digits = 0 and journal.logged + 1 <= f.logged
+    and (s.format like 'syslog%' or s.format like 'journal%')
+)
+""",  # noqa: S608 - of constants
+)
 BANNER_DELAYS = Query(
     requires="corosync.started",
     sql="""
