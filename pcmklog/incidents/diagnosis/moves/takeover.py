@@ -102,10 +102,15 @@ class Blocker(NamedTuple):
 
 def split_blockers(blockers: Sequence[Blocker], began: float | None) -> tuple[list[Blocker], list[Blocker]]:
     """Return the blockers that came with an outage, and the older ones without which there would have been a place."""
-    recent = [
-        one for one in blockers if began is not None and one.since is not None and one.since >= began - REACTION_S
-    ]
+    recent = [one for one in blockers if began is not None and _came_with_outage(one, began)]
     return recent, [one for one in blockers if one not in recent]
+
+
+def _came_with_outage(blocker: Blocker, began: float) -> bool:
+    failure = blocker.what.failure if isinstance(blocker.what, Away) else None
+    if failure and failure.at < began:  # the node would have been back, however recently it left
+        return False
+    return blocker.since is not None and blocker.since >= began - REACTION_S
 
 
 def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:

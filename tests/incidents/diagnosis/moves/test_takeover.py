@@ -5,6 +5,9 @@ import re
 import pytest
 
 from pcmklog.incidents.diagnosis.moves.takeover import Blocker, split_blockers
+from pcmklog.state.nodes.away import Away
+from pcmklog.state.sequences.failed_starts import FailedStart
+from pcmklog.state.sequences.start_failure import FailureKind
 from tests.incidents.diagnosis.scenes import (
     BEGIN,
     CONTROLLER,
@@ -28,6 +31,13 @@ def test_blockers_are_split_at_the_begin_of_the_outage():
     old, undated, recent = Blocker("ban", 100), Blocker("fail count", None), Blocker("standby", 995)
     assert split_blockers([old, recent, undated], 1000) == ([recent], [old, undated])
     assert split_blockers([old, recent], None) == ([], [old, recent])
+
+
+def test_a_node_whose_start_had_already_failed_did_not_leave_with_the_outage():
+    failure = FailedStart("n2", "Corosync", FailureKind.UNIT_FAILED, 990, 990, ())
+    blocker = Blocker(Away("n2", "failed to start", 975, failure=failure), 975)
+    assert split_blockers([blocker], 1000) == ([], [blocker])
+    assert split_blockers([blocker], 980) == ([blocker], [])
 
 
 def write_input(second, status, constraints=""):
