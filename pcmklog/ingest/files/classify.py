@@ -10,8 +10,8 @@ from pcmklog.ingest.files.source import Source
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
 # A redacted copy lists the files that it left out.
 EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
-# This lists units that have nothing to do with the cluster, each with a few lines that the journal also has.
-SOS_UNIT_STATUS = re.compile(r"(?:^|[/!])sos_commands/[^/!]+/systemctl_status[^/!]*$")
+# sos and supportconfig save the status of all units, each with a few lines that the journal also has.
+UNIT_STATUS = re.compile(r"(?:(?:^|[/!])sos_commands/[^/!]+/|\.txt!)systemctl_status[^/!]*$")
 LOG_NAME = re.compile(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
@@ -58,7 +58,7 @@ def classify_source(source: Source) -> SourceKind:
         return SourceKind.OTHER_PROGRAM_LOG if is_log_of_other_program(source.path, source.head) else SourceKind.TEXT
     tests = (
         (SourceKind.TEXT, lambda: SHELL_HISTORY.search(source.path) and source.is_text),  # whatever was pasted there
-        (SourceKind.TEXT, lambda: SOS_UNIT_STATUS.search(source.path) and not source.alone),
+        (SourceKind.TEXT, lambda: UNIT_STATUS.search(source.path) and not source.alone),
         (SourceKind.CONFIG, lambda: _is_only_config(source)),
         (SourceKind.EXTRACT, lambda: _is_extract(source)),
         (SourceKind.LOG, lambda: _begins_as_our_log(source) or (source.by_hand and source.has_cluster_line)),

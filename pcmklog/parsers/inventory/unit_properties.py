@@ -12,6 +12,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.model import Line
 from pcmklog.parsers.inventory.network import Lines
 
 NAMES = ("After", "Before", "Wants", "Requires", "BindsTo", "PartOf", "Description", "ActiveState")
@@ -22,6 +23,12 @@ LISTED = compile_lazily(
     r"(?: - | +loaded +[a-z]+ +[a-z-]+ +(?:(?:start|stop|restart|reload) +)?)(?P<description>\S.*)"
 )
 """The heading of a unit in `systemctl status`, or its row in `systemctl list-units`, which may have a pending job."""
+SHOWN_SETTING = compile_lazily(
+    r"(?P<key>Exec(?:Condition|Reload|Start|Stop)(?:Pre|Post)?(?==\{ path=\S+ ; argv)|Environment|PIDFile"
+    r"|RemainAfterExit|RuntimeDirectory|SyslogIdentifier|Type|Where|WorkingDirectory)"
+    r"=(?:\{ path=\S+ ; argv\[\]=)?(?P<value>\S.*?)(?: ; ignore_errors=.*)?"
+)
+"""A line of `systemctl show` that says what a unit runs.  Most other lines are defaults or the unit's state."""
 
 
 class UnitProperty(NamedTuple):
@@ -50,13 +57,19 @@ def parse_unit_file(unit: str, lines: Lines) -> Iterator[UnitProperty]:
             yield UnitProperty(unit, name, value)
 
 
+def split_shown_units(lines: Lines) -> Iterator[tuple[str, list[tuple[Line, str]]]]:
+    """Yield each unit in the output of `systemctl show` with its paragraph, whose lines may be in any order."""
+    for _, group in groupby(lines, lambda line: bool(line[1].strip())):
+        paragraph = [*group]
+        if unit := next((text.removeprefix("Id=") for _, text in paragraph if text.startswith("Id=")), ""):
+            yield unit, paragraph
+
+
 def parse_shown_units(lines: Lines) -> Iterator[UnitProperty]:
-    """Yield the properties in the output of `systemctl show`: a paragraph for each unit, in any order of its lines."""
-    for _, paragraph in groupby(lines, lambda line: bool(line[1].strip())):
-        rows = [text.partition("=") for _, text in paragraph if text.startswith(("Id=", *NAMES))]
-        unit = next((value for name, _, value in rows if name == "Id"), "")
-        for name, _, value in rows:
-            if unit and name in NAMES:  # in a list, a name with a backslash is quoted as for a shell
+    """Yield the properties in the output of `systemctl show`."""
+    for unit, paragraph in split_shown_units(lines):
+        for name, _, value in (text.partition("=") for _, text in paragraph if text.startswith(NAMES)):
+            if name in NAMES:  # in a list, a name with a backslash is quoted as for a shell
                 yield UnitProperty(unit, name, value.replace('"', "").replace("\\\\", "\\"))
 
 

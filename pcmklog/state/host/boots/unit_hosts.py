@@ -1,10 +1,8 @@
 """Tell on which nodes a systemd unit is meant to run."""
 
-from math import inf
-
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.boots.unit_states import map_unit_states
-from pcmklog.state.host.boots.units import read_last_unit_changes
+from pcmklog.state.host.boots.units import read_changes_of_units
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.store import Store
 
@@ -12,8 +10,7 @@ from pcmklog.store import Store
 def list_unit_hosts(store: Store, unit: str) -> set[str]:
     """Return the nodes on which a unit is enabled or, without a list that has the unit, is known to have run."""
     names = {unit, f"{unit}.service", unit.removesuffix(".service")}
-    changes = read_last_unit_changes(store, inf).values()
-    hosts = {change.node for change in changes if change.name in names}
+    hosts = {change.node for change in read_changes_of_units(store, names)}
     hosts |= _list_process_hosts(store, unit.removesuffix(".service"))
     for node, states in map_unit_states(store).items():
         listed = [states[name].is_enabled for name in names if name in states]

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import floor, inf
 from operator import attrgetter
 
+from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.unit_jobs import UnitJob
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -82,12 +83,13 @@ def _map_processes(store: Store, lines: Sequence[LogLine], jobs: Sequence[UnitJo
     for line in lines:
         first_times.setdefault((line.program, line.pid), line.ts)
     points: dict[Process, Counter[str]] = defaultdict(Counter)
+    ends = {job.step.proof: job.done for job in jobs if not job.step.is_base_system}
     for job in jobs:
         is_stop = job.step.action in ("stopping", "stopped")
         last = _find_last_message(lines, job) if job.done < inf else None
         if last and (is_stop or first_times[last.program, last.pid] >= floor(job.began)):
             points[last.program, last.pid][job.key] += BEFORE_END
-        if (writer := _find_preceding_writer(store, job)) and first_times.get(writer, -inf) >= floor(job.began):
+        if (writer := _find_preceding_writer(store, job, ends)) and first_times.get(writer, -inf) >= floor(job.began):
             points[writer][job.key] += DIRECTLY_BEFORE_END
         for process in () if is_stop else _list_new_processes(lines, job, first_times):
             points[process][job.key] += AT_BEGINNING
@@ -95,12 +97,18 @@ def _map_processes(store: Store, lines: Sequence[LogLine], jobs: Sequence[UnitJo
     return {process: best[0] for process, (best, *second) in ranked.items() if best[1] > sum(dict(second).values())}
 
 
-def _find_preceding_writer(store: Store, job: UnitJob) -> Process | None:
-    """Return who wrote the line before the end of a start in the same file.  Many jobs can end in the same second."""
+def _find_preceding_writer(store: Store, job: UnitJob, ends: Mapping[Line, float]) -> Process | None:
+    """Return who wrote the line before the end of a start in the same file.  Many jobs can end in the same second.
+
+    If several starts end in a row, their order says nothing about the writer, so the line precedes each of them.
+    """
     end = job.step
-    if end.action not in ("started", "finished") or end.proof.line <= 1:
+    if end.action not in ("started", "finished"):
         return None
-    line = read_line_at(store, end.proof._replace(line=end.proof.line - 1), end.ts, end.node)
+    above = end.proof._replace(line=end.proof.line - 1)
+    while not end.is_base_system and end.ts - ends.get(above, -inf) < ADJACENT_S:
+        above = above._replace(line=above.line - 1)
+    line = read_line_at(store, above, end.ts, end.node) if above.line > 0 else None
     return (line.program, line.pid) if line else None
 
 

@@ -33,8 +33,9 @@ PACKAGED_ORDER = {
     "default.target": ("multi-user.target",),
 }
 """The units that each one starts after, also where the bundle lacks its file."""
+SHOWN_UNITS = CommandOutput.named("systemctl show")
 LISTINGS = (
-    (CommandOutput.named("systemctl show"), parse_shown_units),
+    (SHOWN_UNITS, parse_shown_units),
     (CommandOutput.named("systemd-analyze dump"), parse_dumped_units),
     (CommandOutput.named("systemctl(?: [a-z]+)*? (?:list-units|status)"), parse_listed_units),
 )

@@ -12,13 +12,14 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.parsers.inventory.unit_properties import SHOWN_SETTING, split_shown_units
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.shutdowns import SLACK_S, list_host_shutdowns
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_lines import attribute_lines
-from pcmklog.state.host.boots.unit_order import list_unit_files
+from pcmklog.state.host.boots.unit_order import SHOWN_UNITS, list_unit_files
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.host.collected.outputs import number_lines
+from pcmklog.state.host.collected.outputs import find_outputs, number_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Row, Store, once
 
@@ -31,6 +32,7 @@ ACTING = re.compile(r"Exec\w+|Where|Listen\w+|Environment")
 SETTING = re.compile(r"(?P<key>\w+) ?= ?(?P<value>\S.*)")
 
 Origin = Literal["log", "file", "description"]
+UnitSetting = tuple[str, str, Line]
 
 
 class UnitText(NamedTuple):
@@ -53,7 +55,7 @@ class SurveyedUnit(NamedTuple):
 
     @property
     def has_file(self) -> bool:
-        """Whether the bundle contains its unit file."""
+        """Whether the bundle contains its unit file, or the same settings in the output of `systemctl show`."""
         return any(text.origin == "file" for text in self.texts)
 
 
@@ -155,15 +157,32 @@ def list_unit_programs(store: Store, node: str, unit: str) -> set[str]:
     return names - {""}
 
 
-def read_unit_settings(store: Store, node: str, unit: str) -> Iterator[tuple[str, str, Line]]:
-    """Yield the key, value and line of each setting in the files of a unit.  A peer's files replace missing ones."""
-    files = _map_unit_files(store).get(unit, ())
-    owner = node if any(source.node == node for source in files) else next((source.node for source in files), None)
-    for source in files:
-        if source.node == owner:
-            for proof, text in number_lines(store, source, None):
-                if setting := SETTING.fullmatch(text.strip()):
-                    yield setting["key"], setting["value"], proof
+def read_unit_settings(store: Store, node: str, unit: str) -> Iterator[UnitSetting]:
+    """Yield the key, value and line of each setting of a unit, from its files or else from `systemctl show`.
+
+    If a node has neither, the settings of a peer are used.
+    """
+    files, shown = _map_unit_files(store).get(unit, ()), _map_shown_settings(store).get(unit, {})
+    owners = [*(source.node for source in files), *shown]
+    owner = node if node in owners else next(iter(owners), None)
+    own_files = [source for source in files if source.node == owner]
+    if all(source.path.endswith(".conf") for source in own_files):  # supportconfig copies only the drop-ins
+        yield from shown.get(owner, ())
+    for source in own_files:
+        for proof, text in number_lines(store, source, None):
+            if setting := SETTING.fullmatch(text.strip()):
+                yield setting["key"], setting["value"], proof
+
+
+@once
+def _map_shown_settings(store: Store) -> Mapping[str, Mapping[str | None, list[UnitSetting]]]:
+    """Return the settings in the outputs of `systemctl show` by unit and node."""
+    settings: dict[str, dict[str | None, list[UnitSetting]]] = defaultdict(dict)
+    for source in find_outputs(store, SHOWN_UNITS):
+        for unit, paragraph in split_shown_units(number_lines(store, source)):
+            matches = ((SHOWN_SETTING.fullmatch(text), proof) for proof, text in paragraph)
+            settings[unit][source.node] = [(found["key"], found["value"], proof) for found, proof in matches if found]
+    return dict(settings)
 
 
 @once

@@ -33,9 +33,10 @@ MAX_UNTIMED_PAGES = 16  # of a crash dump, above which the lines that led to it 
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
-# The logs of the collectors, the tables of chrony and sar, Corosync's traces, and the histories of shells.
+# The logs of the collectors, the tables of chrony and sar, Corosync's traces, systemctl's outputs, and shell histories.
 NO_SERVICE_LOG = compile_lazily(
-    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|sa/sar\d+$|corosync-blackbox|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
+    r"(?:^|[/!])(?:sos_logs/|log/chrony/|sa/sar\d+$|corosync-blackbox|(?:crm_)?report\.(?:log|out)$)"
+    rf"|[/!]systemctl_(?:show|status)[^/!]*$|{SHELL_HISTORY.pattern}"
 )
 
 
