@@ -400,6 +400,10 @@ def assemble_in_steps(
     cited = list_cited_files(result["postmortem"])
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
+    if stories and (edits := result.get("case_notes", {}).get("edits")):
+        from pcmklog.query.notes.part_edits import check_edits  # noqa: PLC0415 - only with notes
+
+        report = dict(check_edits(cast("Report", report), edits, clean))
     return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))
 
 
@@ -436,12 +440,15 @@ def _draw_bundle(done: Examined, *, application_lines: bool) -> object:
 
 def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:
     from pcmklog.query.notes.conclude import conclude_notes  # noqa: PLC0415 - only with notes
+    from pcmklog.query.notes.draft import list_written_fields  # noqa: PLC0415
     from pcmklog.report.notes.apply import lead_with_notes  # noqa: PLC0415
 
     with shown_in(done.store.zone):
         notes = conclude_notes(done, cast("Report", report), done.notes, secrets=secrets)
         lead_with_notes(cast("Report", report), notes)
-    return {"schema": report["schema"], "case_notes": notes} | report
+    return (
+        {"schema": report["schema"], "case_notes": notes} | report | {"written_notes": list_written_fields(done.notes)}
+    )
 
 
 # ---------------------------------------------------------------------- helpers

@@ -91,6 +91,12 @@ def _choose_text_zone(done: Examined, plan: ReportPlan) -> Zone:
     zone = choose_display_zone(done.store, plan.reading.display_tz or AUTO)
     if not done.notes:
         return zone
+    if written := done.notes[0].report_zone:  # the author's edits have the times of this zone
+        edited_in = choose_display_zone(done.store, written)
+        if not plan.reading.display_tz:
+            return edited_in
+        if edited_in.rules != zone.rules:
+            print_remark(f"warning: The reports use {zone.name}, but the times in your edits are in {edited_in.name}.")
     from pcmklog.query.notes.local_times import find_stated_zone, find_time_in_prose
 
     stated = find_stated_zone(done.store, done.notes)

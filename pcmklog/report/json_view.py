@@ -17,7 +17,7 @@ LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 MANY_ROWS = 100
 PAGE_ONLY = frozenset(
     {"applications", "documents", "durations", "events", "leads", "origins", "raw_lines", "transitions"}
-    | {"bundle_chart", "cluster_chart", "other_sources", "sequence_charts", "step_tables", "tabs"}
+    | {"bundle_chart", "cluster_chart", "other_sources", "sequence_charts", "step_tables", "tabs", "written_notes"}
 )
 """What a page browses; programs take all events from `pcmklog timeline --raw --format json`."""
 

@@ -98,10 +98,12 @@ def test_the_steps_for_the_open_cause_work_in_a_browser(reader, folder):
         reader.click("#pane button", label)
     check_quotations(setting)
 
-    tab, *buttons = find_labels(notes)
-    reader.click("#pane button", tab)
-    reader.fill("#notes-cause", cause := find_typed(notes))
-    for label, button in zip(buttons, ("#notes-page", "#notes-save"), strict=True):
+    opener, edit, *buttons = find_labels(notes)
+    reader.click(".story-tools button", opener)
+    reader.click("#editor .is-inline p")
+    reader.click("#unit-tools button", edit)
+    reader.fill(":focus", cause := find_typed(notes))
+    for label, button in zip(buttons, ("#editor-page", "#editor-save"), strict=True):
         assert reader.read(button) == [label]
         saved = reader.download(button)
         assert (cause in saved, "Loading RDB" in saved, "monotonic clock" in saved) == (True, True, False)

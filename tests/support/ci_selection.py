@@ -36,12 +36,12 @@ REQUIRED = (
     "tests/test_public_names.py",
     # The main browser tests
     "tests/report/browser/test_chart.py::test_a_bar_and_a_mark_open_their_lines",
-    "tests/report/browser/test_customer_copy.py::test_an_edited_entry_is_in_no_export",
     "tests/report/browser/test_layout.py::test_the_first_screen_has_the_headline",
     "tests/report/browser/test_log.py::test_the_log_opens_at_the_incident",
     "tests/report/browser/test_notes_editor.py",
     "tests/report/browser/test_page.py::test_hostile_lines_change_nothing",
     "tests/report/browser/test_pane.py::test_a_picked_line_has_its_meaning",
+    "tests/report/browser/test_same_as_notes.py::test_random_edits_give_the_same_text_everywhere[chromium-ordering",
     # The samples of the rules, whose patterns are data that the coverage of lines cannot see
     "tests/rules/test_rules.py::test_finds_the_bad_sample",
     "tests/rules/test_rules.py::test_passes_the_good_and_the_innocent_sample",

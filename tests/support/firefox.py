@@ -28,6 +28,7 @@ KEYS = {
     "Tab": "\ue004",
     "Enter": "\ue006",
     "Escape": "\ue00c",
+    "Delete": "\ue017",
     "ArrowLeft": "\ue012",
     "ArrowUp": "\ue013",
     "ArrowRight": "\ue014",

@@ -7,6 +7,7 @@ slips.py      which lines have a label that is nearly right
 phrases.py    what is a command or a sentence, by its words
 times.py      the time and zone of an entry for the timeline
 entry_keys.py the entry of a timeline that is hidden or reworded
+part_edits.py the lines that edit the finished post-mortem
 citations.py  whether a cited line has its quotation
 grouping.py   which incident a section is about
 conclude.py   all of that as the report's key `case_notes`

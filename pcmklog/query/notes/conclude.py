@@ -34,6 +34,7 @@ from pcmklog.report.notes.note_types import (
     Conclusion,
     NotedEvent,
     NoteWarning,
+    PartEdit,
 )
 from pcmklog.report.notes.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
@@ -67,13 +68,11 @@ def conclude_notes(
     write = writer.write_for_model if by_model else writer.write
     conclusions = [*map(write, group_sections(report, sections, writer.warn))]
     checker.locate_quotations()
-    for number, citation in writer.citations:
-        if not citation["verified"]:
-            omitted = f"{citation['source']} is not verified, so the customer's post-mortem omits it."
-            writer.warn(number, f"{omitted} {citation['problem']}")
+    writer.warn_of_unverified()
     for warning in (warning for section in sections for warning in section.warnings):
         writer.warn(*warning)
-    if not conclusions:
+    edits = writer.select_edits(sections, by_model=by_model)
+    if not (conclusions or edits):
         writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
     bylines = [field for section in sections for field in section.select("byline")]
     for field in (field for field in bylines if by_model or not is_removal(field.text)):
@@ -84,6 +83,8 @@ def conclude_notes(
     notes: CaseNotes = {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
     if any(is_removal(field.text) for field in bylines):
         notes["omits_byline"] = True
+    if edits:
+        notes["edits"] = edits
     if numbers := dict.fromkeys(field.text for section in sections for field in section.select("case")):
         notes["case"] = ", ".join(numbers)
     return notes
@@ -101,6 +102,20 @@ class _Writer:
 
     def warn(self, line: int, text: str) -> None:
         self.warnings.append({"line": line, "text": text})
+
+    def warn_of_unverified(self) -> None:
+        for number, citation in self.citations:
+            if not citation["verified"]:
+                omitted = f"{citation['source']} is not verified, so the customer's post-mortem omits it."
+                self.warn(number, f"{omitted} {citation['problem']}")
+
+    def select_edits(self, sections: Sequence[Section], *, by_model: bool) -> list[PartEdit]:
+        """Return the edits of the finished post-mortem.  A model could use them to remove the warnings about it."""
+        edits = [edit for section in sections for edit in section.edits]
+        if by_model and edits:
+            self.warn(edits[0]["line"], "A language model cannot edit the finished post-mortem. All edits are ignored.")
+            return []
+        return edits
 
     def write(self, group: Group) -> Conclusion:
         """Return a conclusion; text without a label becomes a remark, and an instruction that fails is withheld."""

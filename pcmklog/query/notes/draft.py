@@ -1,7 +1,10 @@
 """Write notes to fill in: a draft for a person, and instructions for a language model."""
 
+from collections.abc import Sequence
 from importlib.resources import files
 
+from pcmklog.query.notes.labels import LABELS, PART_LABELS, WITHHELD
+from pcmklog.query.notes.parse import UNKNOWN, Section
 from pcmklog.report import use_report_zone
 from pcmklog.report.blocks.model import end_sentence, join_texts, spell_plainly
 from pcmklog.report.blocks.writer import Writer
@@ -85,6 +88,24 @@ def write_prompt(evidence: str, heading: str, question: str = "", zone: str = "U
     return template.format(
         evidence=marked, heading=heading or "Conclusion", question=flatten_text(question) or QUESTION, zone=zone
     )
+
+
+def list_written_fields(sections: Sequence[Section]) -> list[str]:
+    """Return the headings and fields of notes as text again, so that the HTML report can save them with its edits."""
+    names = {label: name for name, label in reversed((LABELS | PART_LABELS).items())}
+    names |= {"zone": "time zone", UNKNOWN: "remark"}
+    written = []
+    for section in sections:
+        if section.heading:
+            written.append(f"\n## {section.heading}")
+        # The report shows text without a label after the remarks.
+        for field in sorted(section.fields, key=lambda field: field.label == UNKNOWN):
+            if field.label == WITHHELD:
+                written.append(_write_comment(field.text))
+            elif field.text:
+                separator = "\n" if field.text.startswith("```") else " "
+                written.append(f"{names.get(field.label, field.label).capitalize()}:{separator}{field.text}")
+    return written
 
 
 def _write_comment(text: str) -> str:

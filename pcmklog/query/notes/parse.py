@@ -23,8 +23,10 @@ from pcmklog.query.notes.labels import (
     ZONE_LABELS,
     split_label,
 )
+from pcmklog.query.notes.part_edits import extract_edits
 from pcmklog.report.code_blocks import SHELL, fence_code
 from pcmklog.report.notes.anchors import is_reference
+from pcmklog.report.notes.note_types import PartEdit
 from pcmklog.words import COMMAND
 
 if TYPE_CHECKING:
@@ -55,6 +57,8 @@ class Section:
     line: int = 1
     fields: list[Field] = field(default_factory=list)
     warnings: list[tuple[int, str]] = field(default_factory=list)  # the first section has all, with their lines
+    edits: list[PartEdit] = field(default_factory=list)  # the first section has these too
+    report_zone: str = ""  # and the zone of the report in which the edits were made
 
     def select(self, label: str) -> list[Field]:
         """Return the fields with a label that are filled in."""
@@ -87,7 +91,10 @@ def parse_notes(text: str) -> list[Section]:
         raise PcmklogError(f"The notes are longer than {MAX_BYTES:,} characters.")
     parser = _Parser()
     lines = (line.encode(errors="replace") for line in re.split(r"\r*\n|\r", text.translate(INVISIBLE)))
-    blocks = split_blocks("\n".join(strip_terminal_codes(line).decode(errors="replace") for line in lines))
+    text, edited = extract_edits("\n".join(strip_terminal_codes(line).decode(errors="replace") for line in lines))
+    first = parser.sections[0]
+    first.edits, first.report_zone, first.warnings = edited
+    blocks = split_blocks(text)
     for kind, group in groupby(blocks, lambda block: block.kind):
         alike = [*group]
         if kind == "command":

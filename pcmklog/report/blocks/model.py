@@ -93,6 +93,7 @@ class Section(NamedTuple):
     heading: Text
     blocks: Sequence[Block]
     is_inline: bool = False
+    incident: str = ""  # the id of the incident that the section is about, if it is one of several
 
 
 Block = Paragraph | Code | Listing | Items | Table | Fields | Section
@@ -158,10 +159,11 @@ def list_texts(texts: Iterable[Text]) -> list[Block]:
     return make_list(make_paragraphs(text) for text in texts)
 
 
-def make_section(heading: str | Text, blocks: Iterable[Block]) -> list[Block]:
+def make_section(heading: str | Text, blocks: Iterable[Block], incident: str = "") -> list[Block]:
     """Return a section; nothing if it would be empty."""
     content = [*blocks]
-    return [Section(plain(heading) if isinstance(heading, str) else heading, content)] if content else []
+    text = plain(heading) if isinstance(heading, str) else heading
+    return [Section(text, content, incident=incident)] if content else []
 
 
 def make_part(label: str, blocks: Iterable[Block]) -> list[Block]:

@@ -471,6 +471,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     cluster_chart: NotRequired[Section | None]
     tabs: NotRequired[Section | None]
     other_sources: NotRequired[list[Section]]
+    written_notes: NotRequired[list[str]]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

@@ -97,8 +97,8 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     continuing_first = sorted(overview.sort_by_time(detailed), key=lambda account: not account.row.get("open"))
     for account in overview.put_concluded_first(continuing_first):
         heading = overview.name_section(account)
-        blocks = _write_one_of_several(account)
-        yield from make_section(heading, [*blocks, *proof.write_ruled_out(account), *proof.write_notes_on(account)])
+        blocks = [*_write_one_of_several(account), *proof.write_ruled_out(account), *proof.write_notes_on(account)]
+        yield from make_section(heading, blocks, account.incident["id"])
     yield from guidance.count_omitted_incidents(len(accounts) - len(detailed))
     yield from proof.write_other_events(writer)
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))

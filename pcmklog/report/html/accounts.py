@@ -1,10 +1,6 @@
-"""The parts of the post-mortem as rows of the page.
+"""The parts of the post-mortem as rows of the page, in the words for an engineer."""
 
-The page shows the words for an engineer.  Where those for a customer differ, a row also has them in a `<template>`,
-from which assets/customer.js and customer.py make the customer's copy.
-"""
-
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
@@ -15,10 +11,9 @@ from pcmklog.report.blocks.model import Block, Text, make_list, make_paragraphs,
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document import review
 from pcmklog.report.facts import Report
-from pcmklog.report.html import part_rows
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import format_blocks
-from pcmklog.report.html.part_rows import PageRow, add_customer_version, format_sections, pair_rows, select_sections
+from pcmklog.report.html.part_rows import PageRow, arrange_rows, format_sections, select_sections
 from pcmklog.report.html.timeline_table import list_case_events, render_timeline
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
@@ -27,7 +22,6 @@ from pcmklog.report.narrative.keys.types import Entry
 from pcmklog.report.narrative.parts import (
     actions,
     answer,
-    guides,
     no_incident,
     other_incidents,
     overview,
@@ -35,32 +29,17 @@ from pcmklog.report.narrative.parts import (
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
-from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.narrative.parts.step_table import write_step_table
 from pcmklog.report.notes import authored
 
 
 class PageAccounts:
-    """Writes the texts of a report for both readers."""
+    """Writes the texts of a report.  `accounts` has the described incidents by their ids, the most urgent first."""
 
     def __init__(self, report: Report) -> None:
-        self._engineer = Writer(report, "engineer", repeats_date=False)
-        self._customer = Writer(adapt_report(report), "customer", repeats_date=False)
-        self._accounts = {
-            writer: {account.incident["id"]: account for account in list_accounts(writer)}
-            for writer in (self._engineer, self._customer)
-        }
+        self.writer = Writer(report, "engineer", repeats_date=False)
+        self.accounts = {account.incident["id"]: account for account in list_accounts(self.writer)}
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
-
-    @property
-    def writer(self) -> Writer:
-        """The writer of the texts that the page shows."""
-        return self._engineer
-
-    @property
-    def accounts(self) -> Mapping[str, Account]:
-        """The incidents that the report describes by their ids, the most urgent first."""
-        return self._accounts[self._engineer]
 
     @cached_property
     def main_incident(self) -> str | None:
@@ -72,77 +51,43 @@ class PageAccounts:
         """Return the chart of an incident; nothing if the report has none."""
         account = self.accounts[incident]
         chart = account.incident.get("chart")
-        return render_chart(self._engineer, chart, account.list_events(), key=incident) if chart else Markup("")
+        return render_chart(self.writer, chart, account.list_events(), key=incident) if chart else Markup("")
 
     def list_incident_rows(self, incident: str) -> list[PageRow]:
         """Return the parts of an incident."""
         if incident not in self._rows:
-            own, other = (self._format_account(accounts, incident) for accounts in self._accounts.values())
-            self._rows[incident] = pair_rows(own, other)
+            account = self.accounts[incident]
+            blocks = [*_write_account(account)]
+            if incident == self.main_incident:
+                small = [own for own in self.accounts.values() if own is not account]
+                blocks += other_incidents.write_other_incidents(account, small)
+            timeline = render_timeline(self.writer, account.list_events(), account.incident["date"])
+            self._rows[incident] = arrange_rows(blocks, timeline)
         return self._rows[incident]
-
-    def _format_account(self, accounts: Mapping[str, Account], incident: str) -> list[PageRow]:
-        account, is_main = accounts[incident], incident == self.main_incident
-        writer, small = account.writer, [own for own in accounts.values() if is_main and own is not account]
-        blocks = [
-            *_write_account(account),
-            *(other_incidents.write_other_incidents(account, small) if is_main else ()),
-            *self._write_guides(writer, [incident]),
-        ]
-        return part_rows.arrange_rows(
-            format_sections(blocks, [*part_rows.list_replaceable(account)]),
-            render_timeline(writer, account.list_keyed_events(), account.incident["date"]),
-            [*part_rows.list_cluster_sentences(writer, small), *part_rows.list_incident_sentences(account)],
-        )
 
     def list_case_rows(self) -> list[PageRow]:
         """Return the parts that are about the whole case, for a list of incidents or a report without any."""
-        own, other = (self._format_case(writer, [*accounts.values()]) for writer, accounts in self._accounts.items())
-        return pair_rows(own, other)
-
-    def _format_case(self, writer: Writer, accounts: Sequence[Account]) -> list[PageRow]:
-        if accounts:
-            blocks, titles = [*_write_overview(writer, accounts)], part_rows.HEADINGS
-        else:
-            blocks = [*_write_review(writer), *self._write_guides(writer, [])]
-            titles = part_rows.HEADINGS | {"of-cause": headings.WHAT_HAPPENED}
-        timeline = render_timeline(writer, list_case_events(writer), wording.find_single_date(writer.report))
-        sentences = [*part_rows.list_cluster_sentences(writer)]
-        return part_rows.arrange_rows(format_sections(blocks), timeline, sentences, titles)
-
-    def _write_guides(self, writer: Writer, incidents: Sequence[str]) -> list[Block]:
-        """Return the procedures to which the customer's steps refer, either for some incidents or for none."""
-        if writer.reader == "engineer":
-            return []
-        selected = self._engineer.postmortem.copy()
-        selected["incidents"] = [self.accounts[incident].incident for incident in incidents]
-        selected["other_incidents"] = []
-        if incidents:
-            selected["actions"] = []
-        return guides.write_guides(writer, {**self._engineer.report, "postmortem": selected})
+        writer = self.writer
+        blocks = _write_overview(writer, [*self.accounts.values()]) if self.accounts else _write_review(writer)
+        date = wording.find_single_date(writer.report)
+        return arrange_rows(blocks, render_timeline(writer, list_case_events(writer), date))
 
     def list_rows(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> list[PageRow]:
         """Return the sections that a function of the document writes, given a writer and the `arguments`."""
-        own, other = (format_sections(write(writer, *arguments)) for writer in self._accounts)
-        return pair_rows(own, other)
+        return format_sections(write(self.writer, *arguments))
 
     def format_blocks(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> Markup:
         """Return the same for blocks without a heading."""
-        own, other = (format_blocks(write(writer, *arguments)) for writer in self._accounts)
-        return Markup("<div>{}</div>").format(add_customer_version(own, other)) if own or other else own
-
-    def format_for_both(self, incident: str, format_account: Callable[[Account], Markup]) -> Markup:
-        """Return what a function makes of an incident, with the version for the customer if that differs."""
-        own, other = (format_account(accounts[incident]) for accounts in self._accounts.values())
-        return add_customer_version(own, other)
+        content = format_blocks(write(self.writer, *arguments))
+        return Markup("<div>{}</div>").format(content) if content else content
 
     def format_byline(self, incident: str) -> Markup:
         """Return the line that says who wrote the conclusion on an incident."""
-        return self.format_for_both(incident, lambda account: format_blocks(answer.write_attribution(account)))
+        return format_blocks(answer.write_attribution(self.accounts[incident]))
 
 
 def _write_account(account: Account) -> Iterator[Block]:
-    """Yield the parts about an incident for one reader, except the timeline."""
+    """Yield the parts about an incident, except the timeline."""
     writer = account.writer
     yield from answer.write_cause(account)
     yield from answer.write_impact(account)
@@ -158,7 +103,7 @@ def _write_account(account: Account) -> Iterator[Block]:
     yield from proof.write_notes_on(account)
     yield from proof.write_doubts(account)
     yield from proof.write_ruled_out(account)
-    if writer.reader == "engineer" and not account.incident["timeline"]:
+    if not account.incident["timeline"]:
         yield from proof.write_related(account, account.incident["related"])
 
 
@@ -174,12 +119,8 @@ def _write_overview(writer: Writer, accounts: Sequence[Account]) -> Iterator[Blo
 
 def _write_review(writer: Writer) -> Iterator[Block]:
     """Yield the parts of a report without an incident.  The template adds the sections that only an engineer needs."""
-    if writer.reader == "customer":
-        statements = [*authored.write_statements(writer)]
-        yield from (block for block in review.build_review(writer).blocks if block not in statements)
-    else:
-        yield from no_incident.write_answer(writer)
-        yield from _write_case_parts(writer, writer.postmortem["actions"])
+    yield from no_incident.write_answer(writer)
+    yield from _write_case_parts(writer, writer.postmortem["actions"])
 
 
 def _write_case_parts(writer: Writer, steps: Sequence[str]) -> Iterator[Block]:

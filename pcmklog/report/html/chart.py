@@ -14,7 +14,7 @@ from pcmklog.report import wording
 from pcmklog.report.blocks.model import Text, plain, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
-from pcmklog.report.chart.layout.axis import AxisLabel, describe_fold, find_zone_offset, list_axis_labels
+from pcmklog.report.chart.layout.axis import AxisLabel, describe_fold, list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row, measure_indent, measure_names
 from pcmklog.report.chart.layout.measure import SMALL, is_code, shorten_text
 from pcmklog.report.chart.layout.model import (
@@ -131,8 +131,6 @@ class _ChartWriter:
             self._write_axis(axes),
             _make("div", "chart-lanes", self._write_background(axes), *map(self._write_lane, plan.lanes)),
             data_scale=json.dumps(plan.scale.knots, separators=(",", ":")),
-            data_widths=json.dumps(self._widths),
-            data_offset=find_zone_offset(plan.scale.began),
         )
         widths = ";".join(f"--names-{size.name}:{names}px" for size, names in zip(SIZES, self._names, strict=True))
         body = _make("div", "chart-body", plot, style=widths)

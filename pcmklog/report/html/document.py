@@ -1,6 +1,6 @@
 """Lay out the parts of a document as HTML, in which no text is markup."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from itertools import zip_longest
 from typing import assert_never
 
@@ -28,8 +28,6 @@ MAX_UNBROKEN = 22  # characters of a name that stays on one line
 LISTED_LINE = Markup(
     '<div class="listed-line">{} <span>{}<span class="listed-time">{}</span> <code>{}</code></span></div>'
 )
-Classes = Sequence[tuple[object, str]]
-"""Paragraphs, sections, list items, tables and their rows that scripts or styles have to find, each with its class."""
 
 
 def format_text(text: Text) -> Markup:
@@ -53,30 +51,30 @@ def _make_code(words: str) -> Markup:
     return frame.format(words)
 
 
-def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()) -> Markup:
+def format_blocks(blocks: Iterable[Block], level: int = 4) -> Markup:
     """Return some blocks.  The heading of a section among them has the given `level`."""
-    return _join(_format_block(block, level, classes) for block in blocks)
+    return _join(_format_block(block, level) for block in blocks)
 
 
-def _format_block(block: Block, level: int, classes: Classes) -> Markup:  # noqa: PLR0911 - one for each block
+def _format_block(block: Block, level: int) -> Markup:  # noqa: PLR0911 - one for each block
     match block:
         case Paragraph():
-            return _make_element("p", format_text(block.text), block.tone, _find_class(block, classes))
+            return _make_element("p", format_text(block.text), block.tone)
         case Code():
             return _format_code(block)
         case Listing():
             return _format_listing(block)
         case Items():
-            return _format_items(block, level, classes)
+            return _format_items(block, level)
         case Table():
-            return _format_table(block, classes)
+            return _format_table(block)
         case Fields():
             field = Markup("<dt>{}</dt><dd>{}</dd>")
             return _make_element("dl", _join(field.format(label, format_text(text)) for label, text in block.fields))
         case Section():
             heading = _make_element(f"h{min(level, DEEPEST_HEADING)}", format_text(block.heading))
-            content = heading + format_blocks(block.blocks, level + 1, classes)
-            return _make_element("div", content, "subsection", _find_class(block, classes))
+            content = heading + format_blocks(block.blocks, level + 1)
+            return _make_element("div", content, "subsection")
         case _:
             assert_never(block)
 
@@ -112,22 +110,18 @@ def is_short_command(code: Code) -> bool:
     return code.are_commands and len(code.lines) == 1 and len(code.lines[0]) <= MAX_SHORT_COMMAND
 
 
-def _format_items(items: Items, level: int, classes: Classes) -> Markup:
-    content = _join(
-        _make_element("li", format_blocks(item, level, classes), _find_class(item, classes)) for item in items.items
-    )
+def _format_items(items: Items, level: int) -> Markup:
+    content = _join(_make_element("li", format_blocks(item, level)) for item in items.items)
     if items.first_number is None:
         return _make_element("ul", content)
     return Markup('<ol start="{}">{}</ol>\n').format(items.first_number, content)
 
 
-def _format_table(table: Table, classes: Classes) -> Markup:
+def _format_table(table: Table) -> Markup:
     heads = _join(Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
-    rows = _join(
-        _make_element("tr", _format_cells(row, table.main_column), _find_class(row, classes)) for row in table.rows
-    )
+    rows = _join(_make_element("tr", _format_cells(row, table.main_column)) for row in table.rows)
     content = Markup("<thead><tr>{}</tr></thead><tbody>\n{}</tbody>").format(heads, rows)
-    return _make_element("table", content, "listing", _find_class(table, classes))
+    return _make_element("table", content, "listing")
 
 
 def _format_cells(row: TableRow, main_column: int) -> Markup:
@@ -138,10 +132,6 @@ def _format_cells(row: TableRow, main_column: int) -> Markup:
             text = Markup('<a class="step"{}>{}</a>').format(format_line_link(facts.format_location(line)), text)
         cells.append(_make_element("td", text, "main" * (place == main_column), "strong" * (place == row.emphasis)))
     return _join(cells)
-
-
-def _find_class(part: object, classes: Classes) -> str:
-    return next((name for known, name in classes if known == part), "")
 
 
 def _make_element(tag: str, content: Markup, *classes: str) -> Markup:

@@ -45,13 +45,12 @@ def find_neighbours(document: PageAccounts) -> dict[str, Neighbours]:
 
 def list_incidents(document: PageAccounts, scale: TimeScale) -> list[ListedIncident]:
     """Return the rows in order of time."""
-    return [_write_row(document, account, scale) for account in overview.sort_by_time([*document.accounts.values()])]
+    return [_write_row(account, scale) for account in overview.sort_by_time([*document.accounts.values()])]
 
 
-def _write_row(document: PageAccounts, account: Account, scale: TimeScale) -> ListedIncident:
+def _write_row(account: Account, scale: TimeScale) -> ListedIncident:
     began = account.row.get("began")
-    event = document.format_for_both(account.incident["id"], lambda own: format_text(_split_title(own)[0]))
-    cause = document.format_for_both(account.incident["id"], lambda own: format_text(_split_title(own)[1]))
+    event, cause = map(format_text, _split_title(account))
     downtime = [] if account.has_noted_impact else account.writer.resolve(account.narrative["downtime"])
     texts = event, cause, format_text(downtime or plain(wording.UNKNOWN))
     if not began:
@@ -80,11 +79,6 @@ def count_unresolved(document: PageAccounts) -> list[Tag]:
     counts = Counter(map(find_outcome, document.accounts.values()))
     tags = ((counts[outcome], tag) for outcome, tag in OUTCOMES.items() if tag.css_class in ("fault", "caution"))
     return [tag._replace(label=f"{count} {tag.label.lower()}") for count, tag in tags if count]
-
-
-def format_incident_title(document: PageAccounts, incident: str) -> Markup:
-    """Return the title of an incident for both readers."""
-    return document.format_for_both(incident, lambda account: format_text(account.title))
 
 
 def format_urgent_steps(account: Account) -> Markup:

@@ -37,13 +37,13 @@ from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.moments import list_intervals
-from pcmklog.report.html.notes_form import build_notes_form
+from pcmklog.report.html.notes_form import build_notes_form, pack_editable_copy
 from pcmklog.report.html.packed_accounts import AccountPacker
 from pcmklog.report.html.prose import (
     format_line_link,
     format_time,
 )
-from pcmklog.report.html.scripts import link_modules, read_asset
+from pcmklog.report.html.scripts import link_modules, read_asset, read_styles
 from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.narrative.keys import tables
@@ -58,27 +58,6 @@ from pcmklog.report.sequences import listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
-STYLES = (
-    "tokens.css",
-    "report.css",
-    "components.css",
-    "topbar.css",
-    "sections.css",
-    "sequences.css",
-    "timeline.css",
-    "log.css",
-    "incidents.css",
-    "postmortem.css",
-    "incident-list.css",
-    "span.css",
-    "notes.css",
-    "events.css",
-    "menus.css",
-    "durations.css",
-    "pane.css",
-    "story.css",
-    "chart.css",
-)
 WORDS = (
     accounts,
     action_outline,
@@ -188,7 +167,8 @@ def render(report: Report) -> str:
     }
     data = embedded_lines.pack_lines(report, MAX_PAGE_BYTES - size, more).data
     # A draft quotes lines, so it must not show up in a page of the same bundle that hides more.
-    key = hash_script(data + str(report.get("case_notes")))
+    editable_copy = fragments.once("copy", caller=partial(pack_editable_copy, report))
+    key = hash_script(data + editable_copy + str(report.get("case_notes")))
     before, end, after = page.rpartition("</body>")
     return f'{before}<script type="application/zlib" id="raw-lines" data-key="{key}">{data}</script>\n{end}{after}'
 
@@ -211,6 +191,7 @@ def _page(
     anchors |= {key: f"postmortem-{account.incident['number']}" for key, account in document.accounts.items()}
     listed = {str(entry.finding["id"]) for story in shown for entry in story.entries}
     packer = fragments.once("packer", len(listed), caller=AccountPacker)  # with the key of the part that fills it
+    editable_copy = fragments.once("copy", caller=partial(pack_editable_copy, report))
     page = (
         make_jinja_environment()
         .get_template("report.html.j2")
@@ -218,7 +199,6 @@ def _page(
             report=report,
             postmortem=report["postmortem"],
             document=document,
-            shown_stories={"all", *document.accounts},
             policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
             style=read_styles(),
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
@@ -234,7 +214,8 @@ def _page(
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
             once=fragments.once,
-            notes_form=build_notes_form(document, limits.cases),
+            notes_form=build_notes_form(report),
+            editable_copy=editable_copy,
             listed=listed,
             proofs=_proofs(report, shown, limits, fragments),
             walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),
@@ -242,12 +223,7 @@ def _page(
             limits=limits,
         )
     )
-    return page, packer.used_bytes
-
-
-def read_styles() -> Markup:
-    """Return all style sheets as one."""
-    return Markup("".join(map(read_asset, STYLES)))  # noqa: S704 - our own files
+    return page, packer.used_bytes + len(editable_copy)
 
 
 def _draw_paper(report: Report) -> str:

@@ -7,14 +7,42 @@ import re
 from functools import cache
 from importlib.resources import files
 
+from markupsafe import Markup
+
 IMPORT = re.compile(r'\nimport (\{[\w,\s]+\}) from "\./([\w-]+\.js)";')
 EXPORT = re.compile(r"\nexport ((?:async )?(?:function|const|class) (\w+))")
+STYLES = (
+    "tokens.css",
+    "report.css",
+    "components.css",
+    "topbar.css",
+    "sections.css",
+    "sequences.css",
+    "timeline.css",
+    "log.css",
+    "incidents.css",
+    "postmortem.css",
+    "incident-list.css",
+    "span.css",
+    "notes.css",
+    "events.css",
+    "menus.css",
+    "durations.css",
+    "pane.css",
+    "story.css",
+    "chart.css",
+)
 
 
 @cache
 def read_asset(name: str) -> str:
     """Read a file of `assets/`."""
     return (files("pcmklog.report.html") / "assets" / name).read_text("utf-8")
+
+
+def read_styles() -> Markup:
+    """Return all style sheets as one."""
+    return Markup("".join(map(read_asset, STYLES)))  # noqa: S704 - our own files
 
 
 @cache

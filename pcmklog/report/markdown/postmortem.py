@@ -6,6 +6,7 @@ from urllib.parse import quote
 
 from pcmklog.report.blocks.model import Block, Section, spell_plainly
 from pcmklog.report.document.postmortem import build_postmortem
+from pcmklog.report.editing.edits import build_edited_postmortem, get_edits
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import list_blocks, render_document
 from pcmklog.report.markdown.markup import escape_markdown
@@ -17,6 +18,8 @@ def render(report: Report, image: str | None = None) -> str:
 
     `image` is the name of a file with the report's main picture.  If that is a chart, it follows the short answer.
     """
+    if get_edits(report):  # the image would show what the author has removed
+        return render_document(build_edited_postmortem(report))
     document = build_postmortem(report)
     link = _link_chart(report, image) if image else None
     if link is None:

@@ -1,7 +1,4 @@
-"""Judge by its words whether an author's cause is open, and whether a rejection rejects anything.
-
-The HTML page applies the same patterns to a draft, so they also have to be valid in JavaScript.
-"""
+"""Judge by its words whether an author's cause is open, and whether a rejection rejects anything."""
 
 import re
 

@@ -1,6 +1,6 @@
 """The shape of the key `case_notes`."""
 
-from typing import Any, Final, NotRequired, TypedDict
+from typing import Any, Final, Literal, NotRequired, TypedDict
 
 TEXT_PARTS: Final = "question", "impact", "state", "risks", "doubts"  # the optional texts of a conclusion
 STEP_PARTS: Final = "now", "fix", "prevention"
@@ -64,6 +64,19 @@ class Conclusion(TypedDict):
     closing_steps: NotRequired[list[str]]  # and after them
 
 
+EditAction = Literal["remove", "replace", "before", "after"]
+
+
+class PartEdit(TypedDict):
+    """A change to the part of the finished post-mortem that has this key, or an addition before or after that part."""
+
+    action: EditAction
+    key: str
+    texts: list[str]  # a row has one text for each cell
+    line: NotRequired[int]  # in the notes
+    is_confirmed: NotRequired[bool]  # the author has confirmed that the texts have no password
+
+
 class NoteWarning(TypedDict):
     """What is wrong in a line of the notes."""
 
@@ -79,4 +92,5 @@ class CaseNotes(TypedDict):
     omits_byline: NotRequired[bool]  # the customer's copy does not name the author
     by_model: NotRequired[bool]  # a language model wrote them
     conclusions: list[Conclusion]
+    edits: NotRequired[list[PartEdit]]
     warnings: list[NoteWarning]

@@ -44,6 +44,10 @@ class Redactor:
         """The same for a text that pcmklog may have worded, whose own words stay."""
         return self._replace_names(text, self._masker.hide_in_sentence(text))
 
+    def hide_known(self, text: str) -> str:
+        """The text without the bundle's secrets, for an author who has confirmed that it has no other secret."""
+        return self._replace_names(text, self._masker.hide_known(text))
+
     def _replace_names(self, text: str, masked: str) -> str:
         shown = self._redaction.text(masked) if self._redaction else masked
         return text if shown == text else shown

@@ -47,7 +47,7 @@ FIND_DEFECTS = """(selector, widths) => {
       const report = (kind, ...parts) =>
         defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
       const texts = measure(chart,
-        '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
+        '.chart-label, .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
       const frame = chart.getBoundingClientRect(), scroller = chart.querySelector('.chart-scroll');
       const essentials = ['.chart-track > .chart-bar', '.chart-tick[data-at]'];
       if (essentials.some((part) => !measure(chart, part).length)) report('empty');
@@ -174,19 +174,6 @@ def test_a_bar_and_a_mark_open_their_lines_and_a_drag_chooses_a_range(reader):
     reader.use_mouse((band["left"], axis["y"] + 9), (band["right"], axis["y"] + 9))
     chosen = reader.evaluate("['from', 'to'].map((name) => new URLSearchParams(location.search).get(name))")
     assert [time[11:19] for time in chosen] == ["10:52:28", "10:52:39"]
-
-
-def test_redrawn_marks_keep_their_rows_and_cover_no_label(reader):
-    content, events = charts.make_late_start()
-    reader.open(show_alone((content, events)))
-    noted = [charts.event(seconds, "app1") for seconds in (5, 34, 34.1, 34.2)]
-    times = [{"at": one["at"], "node": one["node"], "text": "<b>"} for one in (*noted, events[3], events[5])]
-    reader.evaluate(f"chart.redrawMarks(chart.findChart('0'), {times}.map((one, at) => ({{...one, number: at + 1}})))")
-    script = "[...document.querySelectorAll('.chart-mark')].map((one) => one.closest('[data-row]').dataset.row)"
-    assert reader.evaluate(script) == ["1", "1", "1", "1", "2/db", "2/api"]
-    assert reader.read(".chart-mark.is-outside") == ["1"]
-    assert reader.evaluate("document.querySelectorAll('.chart-mark')[1].title") == "2. <b>\nTime: 2026-12-26 10:51:34"
-    assert find_defects(reader, widths=[1300])["defects"] == []
 
 
 def test_ticks_and_tooltips_follow_another_time_zone(reader):

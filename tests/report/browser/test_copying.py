@@ -11,32 +11,30 @@ from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sampl
 
 pytestmark = pytest.mark.slow
 
-HOSTILE = "# <img src=x onerror=alert(1)> *a* | [b](c) _d_ &amp;"
 
-
-def test_the_copied_markdown_has_the_parts_of_the_post_mortem(reader):
-    reader.open(render_sample(LATE_DATABASE))
-    text, html = copy(reader, ".story-tools", "Markdown")
+def test_the_customers_copy_reaches_the_clipboard(reader):
+    reader.open(render_sample(LATE_DATABASE), query="?edit=1")
+    reader.click("#editor-markdown")
+    text, html = paste(reader)
     markdown = MarkdownIt("commonmark").enable("table")
     copied, written = (
-        re.sub(r' class="language-\w+"|\n', "", markdown.render(own[own.index("**Cause:**") :]))
+        re.sub(r' class="language-\w+"|</?em>|\n', "", markdown.render(own))
         for own in (text, render(analyze_sample(LATE_DATABASE), "postmortem"))
     )
-    assert copied.startswith(written)
-    assert html == ""
+    assert (copied, html) == (written, "")
 
 
 @pytest.mark.parametrize("has_clipboard_api", [True, False])
-def test_a_copied_timeline_has_the_edits_and_the_zone_and_no_markup_of_the_author(reader, has_clipboard_api):
-    reader.open(render_sample(LATE_DATABASE), query="?tab=notes&zone=Asia/Tokyo")
+def test_a_copied_timeline_has_the_zone_that_the_page_shows(reader, has_clipboard_api):
+    reader.open(render_sample(LATE_DATABASE), query="?zone=Asia/Tokyo")
     if not has_clipboard_api:
         reader.evaluate("delete window.ClipboardItem")
-    reader.fill("#notes-timeline", f"{10 + has_clipboard_api}:00 {HOSTILE}")
+    times = reader.read(".chosen .event-time")
     text, html = copy(reader, ".timeline-tools", "rich text")
     for form in (MarkdownIt("commonmark").enable("table").render(text), html):
         reader.open(f"<!doctype html><meta charset=utf-8>{form}")
         assert reader.read("th") == ["Time (Asia/Tokyo)", "Node", "Event", "Source"]
-        assert f"{19 + has_clipboard_api}:00:00\t\t{HOSTILE}.\t" in reader.read("tr")
+        assert reader.read("td:first-child") == times
     assert ("border" in html, "class=" in html) == (True, False)
 
 

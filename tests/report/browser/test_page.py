@@ -293,7 +293,7 @@ def test_the_pane_does_not_cover_the_navigation(browser, masked_unit, width):
     const isShown = (one) => one.checkVisibility();
     const listCovered = () => [...document.querySelectorAll('.bar :is(a, button)')].filter(isShown).filter(isCovered);
     seen.closed = listCovered().map((one) => one.textContent);
-    document.getElementById('notes-open').click();
+    document.getElementById('files-open').click();
     seen.open = listCovered().map((one) => one.textContent);
     seen.bar = document.querySelector('.bar').offsetHeight;
     seen.room = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop);

@@ -163,7 +163,7 @@ def test_axe_finds_no_fault_in_any_tab_or_the_story(reader, dark):
     reader.click(ROWS)
     reader.press("p")
     only = "runOnly: ['color-contrast']" if dark else ""  # in the dark only the colours are others
-    for tab, part in (("log", "html"), ("leads", "#pane"), ("files", "#pane"), ("notes", "#pane")):
+    for tab, part in (("log", "html"), ("leads", "#pane"), ("files", "#pane")):
         reader.click(f"#{tab}-open")
         script = f"""axe.run('{part}', {{ resultTypes: ['violations'], {only} }}).then(({{ violations }}) =>
           violations.map((one) => [one.id, ...one.nodes.slice(0, 3).map((node) => node.target.join(' '))]))"""

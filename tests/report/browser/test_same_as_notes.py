@@ -1,105 +1,117 @@
-"""The page that a reader saves for the customer equals the one that `--notes` and `--format customer` write."""
+"""After random edits, the screen, each export and the reports that `--notes` writes have the same text."""
 
-import html
-import json
 import random
 import re
-from functools import cache
 
 import pytest
 
-from pcmklog import pipeline
-from pcmklog.analyze import build_report
-from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.notes.note_types import STEP_PARTS
+from tests.support import editor
+from tests.support.editor import convert_markdown, export, list_step_numbers, list_words
 from tests.support.page import FENCED, LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
-from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
 HEALTHY, SEVERAL = "bundles/corosync3-healthy.tar.gz", "outages/three-silent-outages.tar.xz"
-DATA_AT_RISK = "rules/RSC821/bad"
-SEEDS = range(3)
-PROSE = [
+EDITS = 12
+TEXTS = [
     "The disk of `db` was **very** slow.",
-    "It was <b>late</b> & slow.\nWe called the vendor.",
+    '</title><img src=x onerror=alert(1)> & "late" | \\ [b](c) <!-- no comment -->',
     "Two things went wrong:\n- the disk\n- the network",
-    "The check printed:\n```\nsda  100%\n```",
+    "Run this:\n```sh\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```\nThen call us.",
+    "## Next steps\nCause: none\nHide entry: app2/syslog:575",
+    "# Überlast \u202e at 16:25\tsharp",
     "none",
+    "",
 ]
-STEPS = ["Replace the disk.", "Look at it:\n`lsblk`\nCall us.", "1. Stop it.\n2. Start it.", "none"]
-VALUES = {
-    **dict.fromkeys(("question", "impact", "state", "risks", "doubts"), PROSE),
-    **dict.fromkeys(("now", "fix", "prevention"), STEPS),
-    "cause": [*PROSE, "Not established, maybe the disk."],
-    "summary": ["A slow disk stopped `db`.", "none"],
-    "rejected": ["The order was right.", "None, pcmklog is right."],
-    "actions": ["- We called.\n- They answered."],
-    "remarks": ["Thank you.\nGoodbye."],
-    "author": ["Dana Ito"],
-}
-READ_ENTRIES = """[...document.querySelectorAll('%s .events tr[data-key]')]
-  .map((row) => [row.dataset.key, row.querySelector('time').dateTime])"""
-FILL = """for (const [name, text] of Object.entries(%s)) {
-  const field = document.getElementById(`notes-${name}`);
-  if (field.value !== text) Object.assign(field, { value: text }).dispatchEvent(new Event('input')); }"""
+LIST_KEYS = """[...document.querySelectorAll('#editor-sheet [data-key]')].filter((one) => one.checkVisibility())
+  .map((one) => one.dataset.key)"""
+EARLIER_NOTES = """Author: Dana Ito
+Case: 04211337
+
+## i1
+Cause: The disk was slow.
+
+It was replaced:
+- on Monday
+Fix: Check the following:
+- the disk
+Timeline: 10:52:30 The customer called.
+Hide entry: app2/syslog:575
+Rejeted: our own mistake
+"""
 
 
-@cache
-def explain_sample(name):
-    return pipeline.explain(examine_once(SAMPLES / name))
+def edit_at_random(reader, rng):
+    for _ in range(EDITS):
+        editor.select(reader, rng.choice(reader.evaluate(LIST_KEYS)))
+        command = rng.choice(("Enter", "Enter", "Delete", "Delete", "a", "b", "r", "undo", "reject"))
+        if command == "undo":
+            reader.click("#editor-undo")
+        elif command != "reject":
+            reader.press(command)
+        elif any("eject" in label for label in reader.read("#editor-sheet .tool button")):
+            reader.evaluate("document.querySelector('#editor-sheet .tool').scrollIntoView({block: 'center'})")
+            reader.click("#editor-sheet .tool button", "eject")
+        if reader.read("#unit-form"):
+            editor.type_text(reader, rng.choice(TEXTS))
+            reader.press("Escape")
 
 
-def choose_fields(rng, entries):
-    """Return a text for each field, of which most are empty.  `entries` are the keys and times of a timeline."""
-    cited = [key for key, _ in entries if re.fullmatch(r".*/.*:\d+", key)]
-    key, other, pinned = rng.sample(cited, 3)
-    file, _, line = pinned.rpartition(":")
-    at = rng.choice(entries)[1][:19]
-    edits = {
-        "hidden_entries": [key],
-        "reworded_entries": [f"{other} Our own `words`."],
-        "timeline": [f"{at}Z The customer called", f"{pinned} We saw this.", "none"],
-        "evidence": [f'{pinned} ":" The first sign', f'{pinned} "not in this line"', f"{file}:{int(line) - 1}", "none"],
-    }
-    share = rng.choice((0.15, 0.4))
-    return {name: rng.choice(texts) if rng.random() < share else "" for name, texts in (VALUES | edits).items()}
+def compare_exports(reader, name):
+    """Return the report with the saved notes, and the words of the screen."""
+    screen, notes, saved = editor.read_screen(reader), export(reader, "save"), export(reader, "page")
+    report = editor.apply_notes(name, notes)
+    assert report["case_notes"]["warnings"] == [], notes
+    written = render(report, "customer")
+    copied = convert_markdown(export(reader, "markdown")), export(reader, "rich")
+    for page in (saved, *copied, written, convert_markdown(render(report, "postmortem"))):
+        assert list_words(page) == screen, notes
+        assert list_step_numbers(page) == list_step_numbers(saved), notes
+    assert list_words(saved, with_charts=True) == list_words(written, with_charts=True), notes
+    assert re.findall(r'data-\w+="[^"]*"| title=', saved.partition("</style>")[2]) == re.findall(
+        r'data-mark="\d"', written
+    )
+    return report, screen
 
 
-def list_words(page):
-    """Return the words of a page.  The labels of a chart are left out, because only pcmklog lays them out again."""
-    body = re.sub(r'(?s)<figure class="time-chart".*?</figure>', "", page.partition("</style>")[2])
-    blocks = re.sub(r"</(?:p|h\d|li|td|th|div)>", " ", body)
-    return html.unescape(re.sub(r"<[^>]*>", "", blocks)).split()
+@pytest.mark.also_in_firefox
+@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, HEALTHY, SEVERAL])
+def test_random_edits_give_the_same_text_everywhere(reader, name):
+    reader.open(render_sample(name), query="?edit=1")
+    before, rng = editor.read_screen(reader), random.Random(name)
+    for _ in range(2):
+        edit_at_random(reader, rng)
+        _, screen = compare_exports(reader, name)
+        assert screen != before
+    if hasattr(reader, "preview_print"):
+        reader.preview_print()
+        assert (
+            reader.evaluate(editor.READ_SCREEN.replace("sheet.innerText", "document.body.innerText")).split() == screen
+        )
 
 
-def compare_exports(reader, name, fields):
-    reader.evaluate(FILL % json.dumps(fields))
-    notes, saved = reader.download("#notes-save"), reader.download("#notes-page")
-    written = render(build_report(explain_sample(name)._replace(notes=parse_notes(notes))), "customer")
-    assert list_words(saved) == list_words(written), notes
+def test_edits_apply_to_earlier_notes_and_can_be_continued_in_the_next_report(reader):
+    report, rng = editor.apply_notes(LATE_DATABASE, EARLIER_NOTES), random.Random(1)
+    screen = list_words(render(report, "customer"))
+    for _ in range(2):
+        reader.open(render(report, "html"), query="?edit=1")
+        assert editor.read_screen(reader) == screen
+        edit_at_random(reader, rng)
+        report, screen = compare_exports(reader, LATE_DATABASE)
+        assert "mistake" not in screen
 
 
-@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, HEALTHY])
-def test_random_edits_give_the_same_page(reader, name):
-    reader.open(render_sample(name), query="?tab=notes")
-    entries = reader.evaluate(READ_ENTRIES % ".chosen")
-    for seed in SEEDS:
-        compare_exports(reader, name, choose_fields(random.Random(f"{name} {seed}"), entries))
-
-
-@pytest.mark.parametrize("name", [FENCED, DATA_AT_RISK])
-def test_each_kind_of_step_gives_the_same_page(reader, name):
-    reader.open(render_sample(name), query="?tab=notes")
-    for kind in STEP_PARTS:
-        compare_exports(reader, name, dict.fromkeys(STEP_PARTS, "") | {kind: "Call us."})
-
-
-def test_random_edits_of_an_incident_and_of_the_case_give_the_same_list(reader):
-    reader.open(render_sample(SEVERAL), query="?tab=notes")
-    entries = reader.evaluate(READ_ENTRIES % "[data-story=i3]")
-    for seed in SEEDS:
-        reader.fill("#notes-about", "0" if seed % 2 else "3")
-        compare_exports(reader, SEVERAL, choose_fields(random.Random(seed), entries))
+def test_the_edits_of_a_redacted_page_apply_with_its_map(reader, run, tmp_path):
+    command = ("analyze", SAMPLES / LATE_DATABASE, "--map", tmp_path / "map.json", "--output", "-")
+    reader.open(run(*command, "--redact", "--format", "html", "--display-tz", "Asia/Tokyo").stdout, query="?edit=1")
+    editor.select(reader, "syslog:575")
+    reader.press("Delete")
+    editor.reword(reader, "Title", "A fault\nnode2")
+    screen = editor.read_screen(reader)
+    (tmp_path / "notes.md").write_text(export(reader, "save"), encoding="utf-8")
+    noted = (*command, "--notes", tmp_path / "notes.md", "--format", "customer")
+    assert list_words(run(*noted, "--redact").stdout) == screen
+    words = list_words(run(*noted).stdout)
+    assert (words[:3], "app2/syslog:575" in words) == (["A", "fault", "app2"], False)

@@ -43,9 +43,6 @@ def test_every_time_is_that_of_a_report_in_the_chosen_zone(reader):
     assert all(tick.startswith("16:3") for tick in reader.read(".chosen .chart-tick[data-at]"))
     reader.click("#log-open")
     assert {time[:4] for time in reader.read(f"{ROWS} .at")} == {"16:3"}
-    reader.click("#notes-open")
-    reader.open(reader.download("#notes-page"))
-    assert {time[:2] for time in CLOCK.findall(" ".join(reader.read(".opening, .events")))} == {"16"}
 
 
 @pytest.mark.also_in_firefox

@@ -397,8 +397,7 @@ def test_a_reworded_entry_has_only_the_words_of_the_author():
     key = list_event_keys(report["postmortem"]["incidents"][0]["narrative"]["timeline"])[0]
     reworded = apply(f"Reword entry: {key} We began.")
     assert re.search(r"\| \**We began\.\** \|", write(reworded))
-    original = re.search(r'<span class="event-original".*?</td>', render(reworded, "html"))
-    assert "This happened 2 times" in original[0]
+    assert '<span class="event-words">We began.</span>' in render(reworded, "html")
 
 
 @pytest.mark.parametrize("notes", ["", "Title: The title", "Impact: The impact.", "Cause: The cause."])

@@ -5,18 +5,18 @@ import { byId } from "./dom.js";
 
 const NONCE_BYTES = 12;
 
-/** The entry for a draft in plain text, which is how pcmklog 0.8.0 stored it. */
-const getPlainEntry = () => `pcmklog ${byId("raw-lines").dataset.key}`;
+/** The name differs from those under which earlier versions keep their drafts. */
+const getName = () => `pcmklog edits ${byId("raw-lines").dataset.key}`;
 
 /** A page that is served over plain HTTP cannot encrypt, but its storage belongs to its own server. */
-export const getEntry = () => (crypto.subtle ? `${getPlainEntry()} encrypted` : getPlainEntry());
+export const getEntry = () => (crypto.subtle ? `${getName()} encrypted` : getName());
 
 /** @type {Promise<CryptoKey> | undefined} */
 let key;
 
 async function deriveKey() {
   /* The prefix makes this hash differ from the one in the name of the entry, which any local page can read. */
-  const material = new TextEncoder().encode(`draft key\n${getPlainEntry()}\n${byId("raw-lines").textContent}`);
+  const material = new TextEncoder().encode(`draft key\n${getName()}\n${byId("raw-lines").textContent}`);
   return crypto.subtle.importKey("raw", await crypto.subtle.digest("SHA-256", material), "AES-GCM", false, ["encrypt", "decrypt"]);
 }
 
@@ -40,11 +40,8 @@ export async function writeStored(text) {
   else localStorage.setItem(getEntry(), crypto.subtle ? await encrypt(text) : text);
 }
 
-/** Return the stored text, or null.  A draft in plain text is removed only after its encrypted copy was stored. */
+/** Return the stored text, or null. */
 export async function readStored() {
   const stored = localStorage.getItem(getEntry());
-  if (stored !== null) return crypto.subtle ? decrypt(stored) : stored;
-  const plain = localStorage.getItem(getPlainEntry());
-  if (plain !== null) await writeStored(plain).then(() => localStorage.removeItem(getPlainEntry()), () => {});
-  return plain;
+  return stored !== null && crypto.subtle ? decrypt(stored) : stored;
 }

@@ -1,65 +1,47 @@
-/* The reader's notes.  The browser keeps them for this very page until they are discarded. */
+/* The author's edits of the customer's copy.  The browser keeps them for this very page until they are discarded. */
 import { byId } from "./dom.js";
 import { getEntry, readStored, writeStored } from "./draft-storage.js";
-import { LABELS, formatCitation, formatValue, readPlace } from "./notes-format.js";
-import { findStory } from "./story.js";
-import { REPORT_ZONE, canSwitchZone } from "./time.js";
 
 /**
- * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean, caseFields?: Record<string, string>,
- *   plainCause?: string, causeGroup?: string, isForEngineer?: boolean, keepsOthers?: boolean,
- *   withheld?: string[], fields: Record<string, string>}} Section
- * @typedef {{author: string, caseNumber?: string, zone: string, sections: Section[]}} Draft
+ * An edit as in notes/note_types.py.  An addition has an `id`, and an edit that rejects a cause has that `incident`.
+ * @typedef {{action: "remove" | "replace" | "before" | "after", key: string, texts: string[], is_confirmed?: boolean,
+ *   id?: string, incident?: string}} Edit
  */
 
 /**
  * What notes_form.py has written.
- * @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[],
- *   words: Record<string, string>, phrases: Record<string, string>, maxMarks: number,
- *   mainIncident: string | null, isByModel: boolean, disputedTitle: string, shortPaths: Record<string, string>,
+ * @type {{notes: string[], edits: Edit[], isByModel: boolean, shortPaths: Record<string, string>,
  *   secretSigns: {names: string, commands: {program: string, before: string, flags: string}[], mask: string}}}
  */
-export const FORM = JSON.parse(byId("notes").dataset.form ?? "");
+export const FORM = JSON.parse(byId("editor").dataset.form ?? "");
 
+/** @param {Edit} edit */
+export const isAddition = (edit) => edit.action === "before" || edit.action === "after";
+
+/** @param {Edit} edit */
+export const hasText = (edit) => edit.texts.some((text) => text.trim());
+
+export const makeId = () => `+${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
+
+/** The edits with which the report was written. */
+const REPORTED = JSON.stringify(FORM.edits.map((edit, at) => (isAddition(edit) ? { ...edit, id: `+${at}` } : edit)));
+
+/** `isStored` is false if the browser has refused the draft.  `pendingWrites` are still being encrypted. */
+export const draft = { edits: /** @type {Edit[]} */ (JSON.parse(REPORTED)), isStored: true, pendingWrites: 0 };
+
+/** The earlier states of the edits, for Undo. @type {string[]} */
+const earlier = [];
 /** @type {(() => void)[]} */
 const listeners = [];
-let isStored = true;
 /** Reading and writing take time, so each waits for the one before it. */
 let storageQueue = Promise.resolve();
-let pendingWrites = 0;
-
-/** The notes with which the report was written; the first section is about the whole case. @returns {Draft} */
-export function readReportNotes() {
-  const sections = FORM.sections.map(({ notes, ...section }) => {
-    const fields = Object.keys(LABELS).map((key) => {
-      const removal = [notes?.removed_parts].flat().includes(key) ? ["none"] : [];
-      return [key, [...removal, ...[notes?.[key] ?? []].flat().map((value) => formatValue(key, value))].join("\n")];
-    });
-    return { ...section, withheld: [notes?.withheld ?? []].flat(), fields: Object.fromEntries(fields) };
-  });
-  return { author: FORM.author, caseNumber: FORM.caseNumber, zone: REPORT_ZONE, sections };
-}
-
-export const draft = readReportNotes();
 
 /** @param {string} text */
-export const keepLetters = (text) => text.replace(/[^\p{L}\d]/gu, "");
-const reportedWords = keepLetters(draft.sections.flatMap(({ fields }) => Object.entries(fields)).map(([key, text]) => (key === "evidence" ? "" : text)).join(""));
+const keepLetters = (text) => text.replace(/[^\p{L}\d]/gu, "");
+const reportedWords = keepLetters(FORM.notes.filter((field) => !field.startsWith("Evidence:")).join(""));
 
 /** Whether a text is from the notes with which the report was written.  A bare time is not. @param {string} text */
 export const isAuthorsText = (text) => reportedWords !== "" && /\p{L}/u.test(text) && reportedWords.includes(keepLetters(text));
-
-/** That of the chosen incident, or else that of the whole case. */
-export const findSection = () => draft.sections.find((one) => one.incident && one.incident === findStory()?.dataset.story) ?? draft.sections[0];
-
-/** The place of the section that the editor shows, and in which lines are pinned. */
-export const edited = { place: 0 };
-
-/** Whether the browser accepted the draft when it was last written. */
-export const isDraftStored = () => isStored;
-
-/** Whether the latest change is still being encrypted. */
-export const isDraftPending = () => pendingWrites > 0;
 
 export const waitForStorage = () => storageQueue;
 
@@ -77,45 +59,41 @@ export const loadDraft = () => (storageQueue = storageQueue.then(readDraft));
 
 async function readDraft() {
   try {
-    const stored = JSON.parse((await readStored()) ?? "{}");
-    if (isDraftPending()) return; /* What was typed meanwhile is newer. */
-    Object.assign(draft, readReportNotes());
-    draft.author = String(stored.author ?? draft.author);
-    /* A page for the same logs may have had another zone.  A draft without a zone is from a version that showed UTC. */
-    if (stored.sections && canSwitchZone) draft.zone = String(stored.zone ?? "UTC");
-    for (const { heading, fields } of draft.sections) {
-      const own = stored.sections?.find((/** @type {Section} */ one) => one.heading === heading)?.fields;
-      for (const key of Object.keys(fields)) fields[key] = String(own?.[key] ?? fields[key]);
-    }
+    const stored = JSON.parse((await readStored()) ?? REPORTED);
+    if (draft.pendingWrites) return; /* What was typed meanwhile is newer. */
+    draft.edits = stored.map((/** @type {Edit} */ edit) => ({ ...edit, texts: edit.texts.map(String) }));
   } catch {
     /* Without storage, or with a damaged draft, the editor starts from the report. */
   }
   notifyListeners();
 }
 
-export function storeDraft() {
-  const text = JSON.stringify(draft);
-  const isUnchanged = text === JSON.stringify(readReportNotes());
-  pendingWrites += 1;
+/** Replace all edits.  Undo skips a change that only `continues` the one before it. @param {Edit[]} edits */
+export function changeDraft(edits, continues = false) {
+  if (!continues) earlier.push(JSON.stringify(draft.edits));
+  draft.edits = edits;
+  const text = JSON.stringify(edits);
+  draft.pendingWrites += 1;
   storageQueue = storageQueue.then(async () => {
-    const wasStored = isStored;
-    isStored = await writeStored(isUnchanged ? null : text).then(() => true, () => isUnchanged);
-    pendingWrites -= 1;
-    if (isStored !== wasStored) notifyListeners();
+    const wasStored = draft.isStored;
+    draft.isStored = await writeStored(text === REPORTED ? null : text).then(() => true, () => text === REPORTED);
+    draft.pendingWrites -= 1;
+    if (draft.isStored !== wasStored) notifyListeners();
   });
   notifyListeners();
 }
 
-/** @param {string} place */
-export const isPinned = (place) => draft.sections[edited.place].fields.evidence.split("\n").some((line) => readPlace(line) === place);
+export const canUndo = () => earlier.length > 0;
 
-/** @param {string} place @param {string} text */
-export function togglePin(place, text) {
-  const { fields } = draft.sections[edited.place];
-  const others = fields.evidence.split("\n").filter((line) => line.trim() && readPlace(line) !== place);
-  fields.evidence = (isPinned(place) ? others : [...others, formatCitation(place, text)]).join("\n");
-  storeDraft();
+export function undoChange() {
+  const text = earlier.pop();
+  if (text) changeDraft(JSON.parse(text), true);
 }
+
+export const discardDraft = () => changeDraft(JSON.parse(REPORTED));
+
+/** Return the edit that has added the unit with this key, or that removes or replaces it. @param {string} key */
+export const findEdit = (key) => draft.edits.filter((edit) => (isAddition(edit) ? edit.id : edit.key) === key).at(-1);
 
 /* Another tab of the same page has changed it. */
 addEventListener("storage", (event) => { if (event.key === getEntry()) loadDraft(); });

@@ -1,14 +1,11 @@
-/* Refuse to export a draft that seems to contain a password or a misplaced instruction.  Only `--notes` can remove these. */
-import { byId, escapeControls, make } from "./dom.js";
-import { FORM, draft, findSection, readReportNotes } from "./draft.js";
-import { readCitation } from "./noted-text.js";
-import { LABELS } from "./notes-format.js";
-import { listLines, readEdit } from "./timeline-notes.js";
+/* Before an export, ask the author about each text that seems to contain a password. */
+import { byId, escapeControls, findAll, make } from "./dom.js";
+import { FORM, changeDraft, draft } from "./draft.js";
+import { original, readTexts } from "./edited-copy.js";
 
 /** @typedef {import("./table.js").Table | null} Table */
 
 const { names: NAMES, commands: COMMANDS, mask: MASK } = FORM.secretSigns;
-const PRIVATE_FIELDS = new Set(["rejected", "hidden_entries"]);
 const MIN_PASSWORD = 8; /* characters */
 /** A value that is not masked already, and is no placeholder, variable, path or short number. */
 const VALUE = String.raw`["'\x60]?(?!${MASK.replace(/\W/gu, "\\$&")}|[<$/*]|\d{1,5}(?:m?s)?\b)[^\s"'\x60]`;
@@ -42,47 +39,33 @@ function hasWordLikePassword(text, table) {
   return words.some((word) => word.length >= MIN_PASSWORD && isMixed(word) && !table?.texts.some((line) => line.includes(word)));
 }
 
-/** Return why a text must not reach the customer, or "". @param {string} text @param {Table} table */
-function findObjection(text, table) {
-  const hasNamedValue = NAMED_VALUES.some((pattern) => new RegExp(pattern, "i").test(text));
-  if (hasNamedValue || hasCommandWithPassword(text) || hasWordLikePassword(text, table)) return "This line seems to contain a password";
-  const hasLabel = [...text.matchAll(new RegExp(FORM.phrases.misplaced, "g"))].some(([, label]) => label);
-  return hasLabel ? "This line contains an instruction that belongs in another field" : "";
+/** @param {string} text @param {Table} table */
+function seemsSecret(text, table) {
+  return NAMED_VALUES.some((pattern) => new RegExp(pattern, "i").test(text)) || hasCommandWithPassword(text) || hasWordLikePassword(text, table);
 }
 
-/** Return the part of a line that the author has written for the customer. @param {string} key @param {string} line @param {Table} table */
-function selectAuthorsWords(key, line, table) {
-  if (key === "reworded_entries") return readEdit(line).text;
-  if (key !== "evidence") return line;
-  const { row, remark } = readCitation(table, line);
-  return row < 0 ? "" : remark; /* The customer does not see a citation that is not verified. */
+/** Return the edits with a suspected password, each with its suspicious lines. @param {Table} table */
+function listSuspects(table) {
+  const splitLines = (/** @type {string[]} */ texts) => texts.flatMap((text) => text.replaceAll("\\\n", " ").split("\n"));
+  /* pcmklog has already masked the texts with which the report was written. */
+  const reported = [...FORM.edits, ...Object.values(original.rejections).flat()].flatMap((edit) => edit.texts);
+  const checked = new Set(splitLines([...reported, ...findAll("[data-texts]", original.copy).flatMap(readTexts)]));
+  const suspects = draft.edits.map((edit) => ({ edit, lines: splitLines(edit.texts).filter((line) => !checked.has(line) && seemsSecret(line, table)) }));
+  return suspects.filter(({ edit, lines }) => lines.length && !edit.is_confirmed);
 }
 
-/** The lines with which the report was written have been checked by pcmklog. @param {Table} table */
-function listObjections(table) {
-  const reported = readReportNotes().sections;
-  const chosen = findSection().incident;
-  const isChanged = JSON.stringify(draft) !== JSON.stringify(readReportNotes());
-  const objections = FORM.isByModel && isChanged ? ["A language model wrote these notes, so only pcmklog can apply your changes with the necessary warnings."] : [];
-  for (const [at, { incident, fields }] of draft.sections.entries()) {
-    if (chosen && incident && incident !== chosen) continue;
-    for (const [key, label] of Object.entries(LABELS).filter(([name]) => !PRIVATE_FIELDS.has(name))) {
-      const checked = new Set(listLines(reported[at].fields[key]));
-      for (const line of listLines(fields[key].replace(/\\\n/gu, " ")).filter((one) => !checked.has(one))) {
-        const objection = findObjection(selectAuthorsWords(key, line, table), table);
-        if (objection) objections.push(`${objection} (${incident ? `incident ${incident}, ` : ""}${label}): ${line}`);
-      }
-    }
-  }
-  return objections;
-}
-
-/** Return whether the draft may be exported.  If not, a dialog says why. @param {Table} table */
-export function checkExport(table) {
-  const objections = listObjections(table);
-  if (!objections.length) return true;
-  const dialog = /** @type {HTMLDialogElement} */ (byId("not-exported"));
-  dialog.querySelector("ul")?.replaceChildren(...objections.map((text) => make("li", "", escapeControls(text))));
-  dialog.showModal();
-  return false;
+/** Call `write` at once, or after the author has confirmed that the draft has no password. @param {Table} table @param {() => void} write */
+export function askAboutPasswords(table, write) {
+  const suspects = listSuspects(table);
+  if (!suspects.length) return write();
+  const dialog = /** @type {HTMLDialogElement} */ (byId("password-question"));
+  dialog.querySelector("ul")?.replaceChildren(...suspects.flatMap(({ lines }) => lines.map((line) => make("li", "", escapeControls(line)))));
+  const confirm = Object.assign(make("button", "", "No, these lines have no password"), { type: "button", id: "password-confirm" });
+  confirm.addEventListener("click", () => {
+    dialog.close();
+    changeDraft(draft.edits.map((edit) => (suspects.some((one) => one.edit === edit) ? { ...edit, is_confirmed: true } : edit)));
+    write();
+  });
+  byId("password-answer").replaceChildren(confirm);
+  return dialog.showModal();
 }

@@ -2,23 +2,22 @@
 import { navigate, readParameter, readParameters } from "./address.js";
 import { writeShowCommand } from "./command.js";
 import { byId, escapeControls, findAll, make, makeButton } from "./dom.js";
-import { isPinned, togglePin } from "./draft.js";
+import { FORM } from "./draft.js";
 import { NO_FILTERS } from "./filter.js";
-import { findFinding, findMessageStart, formatPlace } from "./table.js";
+import { findPin, togglePin } from "./pins.js";
+import { findFinding, formatPlace } from "./table.js";
 import { ZONE, formatLoggedTime, formatTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table} Table */
 
 /** The actions on a row, each with its key. @param {Table} table @param {number} row */
 export function listActions(table, row) {
-  const place = formatPlace(table, row);
-  const message = table.texts[row].slice(findMessageStart(table, row));
   const hide = () => navigate({ like: [...readParameters("like"), String(table.like[row])], line: "", at: table.at[row] ? formatTime(table.at[row]) : "" });
   const actions = [
     { key: "Enter", label: "Among all nodes", act: () => navigate(NO_FILTERS) },
     { key: "f", label: "In its file", act: () => navigate({ ...NO_FILTERS, file: table.files[table.file[row]] }) },
     { key: "h", label: "Hide lines like this", act: hide },
-    { key: "p", label: isPinned(place) ? "Unpin" : "Pin", act: () => togglePin(place, message) },
+    ...(FORM.isByModel ? [] : [{ key: "p", label: findPin(table, row) ? "Unpin" : "Pin", act: () => togglePin(table, row) }]),
   ];
   return table.at[row] ? actions : actions.slice(1);
 }

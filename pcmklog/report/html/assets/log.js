@@ -72,10 +72,7 @@ export class LogView {
     byId("ruler").addEventListener("click", (event) => navigate({ at: formatTime(findTime(byId("ruler"), event.clientX)), line: "", tab: "log" }));
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => drawRuler(this.#table, this.#list.rows));
     followAddress(() => this.#update());
-    followDraft(() => {
-      showLine(this.#table, this.#picked, this.#findMoment());
-      queueMicrotask(() => this.#readMarks()); /* once the timeline shows the draft */
-    });
+    followDraft(() => showLine(this.#table, this.#picked, this.#findMoment()));
   }
 
   /** Take the numbers from the timeline, and correct the rows that are drawn already. */

@@ -4,11 +4,11 @@ import { connectCharts, watchCharts } from "./chart.js";
 import { connectCitations } from "./citations.js";
 import { connectSearchField } from "./controls.js";
 import { byId } from "./dom.js";
+import { connectEditor } from "./editor.js";
 import { listFiles } from "./files.js";
 import { LogView } from "./log.js";
 import { preparePatterns } from "./matching.js";
 import { connectMenus } from "./menus.js";
-import { connectNotes } from "./notes.js";
 import { connectPane } from "./pane.js";
 import { connectSections } from "./report.js";
 import { connectSequences } from "./sequences.js";
@@ -28,7 +28,7 @@ async function loadLines() {
   } else {
     byId("log-count").textContent = "The lines cannot be unpacked: the file is cut off, or the browser is too old.";
   }
-  await connectNotes(table);
+  await connectEditor(table);
   return table;
 }
 

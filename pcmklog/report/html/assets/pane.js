@@ -6,7 +6,7 @@ import { byId, findAll, findTarget, getField } from "./dom.js";
 import { NO_FILTERS } from "./filter.js";
 import { chooseNeighbour, findStory } from "./story.js";
 
-const TABS = ["log", "files", "leads", "notes"];
+const TABS = ["log", "files", "leads"];
 
 /** Return the open tab; nothing if the pane is closed, as it is unless the address asks for a tab or for lines. */
 function findTab() {

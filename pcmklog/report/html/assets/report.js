@@ -55,7 +55,7 @@ function markSection() {
   const links = /** @type {HTMLAnchorElement[]} */ (findAll(".bar > .wide > a"));
   const hasBegun = (/** @type {HTMLAnchorElement} */ link) => {
     const part = document.getElementById(link.hash.slice(1))?.closest(".part[open]");
-    return part ? part.getBoundingClientRect().top < innerHeight / 2 : false;
+    return part?.checkVisibility() ? part.getBoundingClientRect().top < innerHeight / 2 : false;
   };
   const current = (scrollY > 0 && links.filter(hasBegun).at(-1)) || links[0];
   for (const link of links) link.setAttribute("aria-current", String(link === current));

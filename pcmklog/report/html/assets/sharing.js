@@ -1,65 +1,60 @@
-/* The menus that copy the post-mortem or its timeline, as the customer's copy has them. */
+/* Export what is on the screen: the customer's copy, or the timeline of an incident in the report. */
 import { copyContent } from "./clipboard.js";
-import { prepareCustomerCopy, writeCustomerPage } from "./customer.js";
 import { findAll, make, makeButton, saveFile } from "./dom.js";
-import { checkExport } from "./export-check.js";
+import { clone } from "./edited-copy.js";
 import { writeMarkdown } from "./markdown.js";
 import { makeIcon, makeMenu } from "./menus.js";
 import { readBlocks } from "./outline.js";
 import { writeRichText } from "./rich-text.js";
 
-/** @typedef {import("./table.js").Table | null} Table */
-
 const COPY_ICON = "M5.5 5.5h8v8h-8zM10.5 3.5v-1h-8v8h1";
-/** What only makes sense next to the chart. */
-const PAGE_ONLY = ".time-chart, .event-mark, .extent, .line > :is(.badge, .tag), figure.span";
+const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+
+/** Return a part of the page without what was removed, and without the attributes that have the original texts. @param {Element} part */
+function takeShown(part) {
+  const shown = clone(part);
+  for (const element of findAll(".is-removed, .tool", shown)) element.remove();
+  for (const element of findAll("*", shown)) {
+    if (element.dataset.key) for (const name of ["title", "tabindex"]) element.removeAttribute(name);
+    for (const name of Object.keys(element.dataset)) if (name !== "mark") delete element.dataset[name];
+    element.classList.remove("is-written", "is-selected");
+  }
+  return shown;
+}
 
 /** Make the heading of a part the bold opening of its first paragraph. @param {HTMLElement} heading */
 function runInHeading(heading) {
-  const label = make("b", "", ...heading.childNodes, ":");
+  const label = make("b", "", ...heading.childNodes);
   const first = heading.nextElementSibling?.firstElementChild;
   if (first?.matches("p")) first.prepend(label, " ");
   heading.replaceWith(first?.matches("p") ? "" : make("p", "", label));
 }
 
-/** @param {Table} table @param {string} selector */
-function readDocument(table, selector) {
-  const root = prepareCustomerCopy(table);
-  for (const element of findAll(PAGE_ONLY, root)) element.remove();
-  findAll(".opening .row > h3", root).forEach(runInHeading);
-  for (const headline of findAll(".line + h2", root)) headline.previousElementSibling?.before(headline);
-  for (const title of findAll(".what:has(.incident-cause) > a", root)) title.append("."); /* A cell of a table has only one line. */
-  const blocks = readBlocks(selector ? make("div", "", ...findAll(selector, root)) : root);
-  return blocks.map((block) => (block.kind === "heading" ? { ...block, level: Math.max(block.level - 1, 1) } : block));
+/** Copy a part of the page as Markdown, and if `isRich` also as HTML.  Neither has a chart. @param {Element} part @param {boolean} isRich @param {Node} label */
+export function copyPart(part, isRich, label) {
+  const shown = takeShown(part);
+  for (const element of findAll(".of-chart, .event-mark", shown)) element.remove();
+  findAll(".is-inline > :first-child", shown).forEach(runInHeading);
+  const blocks = readBlocks(shown);
+  copyContent({ text: writeMarkdown(blocks), html: isRich ? writeRichText(blocks) : "" }, label);
 }
 
-/** @param {Table} table @param {string} title @param {string} selector the part to copy, or "" for all @param {HTMLElement[]} further */
-function makeCopyMenu(table, title, selector, ...further) {
-  const label = make("span", "", title);
-  const copy = (/** @type {boolean} */ isRich) => {
-    if (!checkExport(table)) return;
-    const blocks = readDocument(table, selector);
-    copyContent({ text: writeMarkdown(blocks), html: isRich ? writeRichText(blocks) : "" }, label);
-  };
-  const [markdown, rich] = [makeButton("Copy as Markdown", () => copy(false)), makeButton("Copy as rich text", () => copy(true))];
-  markdown.append(make("small", "", "For a ticket or a repository"));
-  rich.append(make("small", "", "For a mail or a wiki"));
-  return makeMenu([makeIcon(COPY_ICON), label], [markdown, rich, ...further]);
+/** @param {Element} copy */
+export function saveCustomerPage(copy) {
+  const shown = takeShown(copy);
+  const page = document.implementation.createHTMLDocument(shown.querySelector("h1")?.textContent ?? "");
+  page.documentElement.lang = "en";
+  page.head.prepend(...findAll("meta[charset], meta[name=viewport]").map(clone), Object.assign(make("meta"), { httpEquiv: "Content-Security-Policy", content: POLICY }));
+  page.head.append(clone(findAll("head > style")[0]));
+  page.body.append(make("main", "", shown));
+  saveFile("post-mortem.html", `<!doctype html>\n${page.documentElement.outerHTML}\n`, "text/html");
 }
 
-/** Return whether the page was saved. @param {Table} table */
-export function saveCustomerPage(table) {
-  if (!checkExport(table)) return false;
-  saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
-  return true;
+/** Add a menu that copies the table to each timeline in a part of the report. @param {ParentNode} root */
+export function addTimelineMenus(root) {
+  for (const row of findAll(".row.of-timeline", root)) {
+    const label = make("span", "", "Copy");
+    const items = [makeButton("Copy as Markdown", () => copyPart(row, false, label)), makeButton("Copy as rich text", () => copyPart(row, true, label))];
+    row.firstElementChild?.after(make("div", "timeline-tools tool", makeMenu([makeIcon(COPY_ICON), label], items)));
+  }
 }
-
-/** @param {Table} table */
-export function makeStoryMenu(table) {
-  const save = makeButton("Save a page for the customer", () => saveCustomerPage(table));
-  save.append(make("small", "", "With the chart, and without the logs"));
-  return makeCopyMenu(table, "Copy post-mortem", "", save);
-}
-
-/** @param {Table} table */
-export const makeTimelineMenu = (table) => makeCopyMenu(table, "Copy", ".row.of-timeline");

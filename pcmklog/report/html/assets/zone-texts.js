@@ -10,7 +10,7 @@ import { byId, findAll } from "./dom.js";
 import { isAuthorsText } from "./draft.js";
 import { REPORT_ZONE, ZONE, findMoment, formatReportTime, formatTime } from "./time.js";
 
-const VERBATIM = "code, pre, kbd, script, style, svg, textarea, .quote, .quoted, .excerpt, .file, .chart-tick, .drafted, [data-verbatim], #log-rows";
+const VERBATIM = "code, pre, kbd, script, style, svg, textarea, .quote, .quoted, .excerpt, .file, .chart-tick, [data-verbatim], #log-rows";
 const BLOCKS = ".event-words, p, li, td, th, dd, dt, h2, h3, h4, summary, label, figcaption, div";
 const DATE = String.raw`\d{4}-\d\d-\d\d`;
 const REPORT_ZONE_NAME = String.raw`${REPORT_ZONE.replaceAll("+", String.raw`\+`)}(?![+-]\d|\w)`;
@@ -98,7 +98,7 @@ function convertElement(element, outer) {
   if (element.matches(".span .strip > [title]")) element.title = convertText(element.title, scope);
   if (element.matches("time[datetime]")) convertTimeElement(element, scope);
   else if (element.matches(".zone-name")) element.textContent = ZONE;
-  else convertChildren(element instanceof HTMLTemplateElement ? element.content : element, scope);
+  else convertChildren(element, scope);
 }
 
 /** Convert a part of the page, which must not have been converted before. @param {HTMLElement} root */
@@ -109,7 +109,6 @@ export function convertTimes(root) {
 
 /** Say below each command with a time that this time is the node's. @param {ParentNode} root @param {HTMLElement} remark */
 export function explainCommands(root, remark) {
-  for (const template of root.querySelectorAll("template")) explainCommands(template.content, remark);
   for (const command of findAll("div.command", root)) {
     const words = command.querySelector("code")?.textContent ?? "";
     if (/\d{4}-\d\d-\d\d \d\d:\d\d/u.test(words) && !words.startsWith("pcmklog ")) command.after(remark.cloneNode(true));

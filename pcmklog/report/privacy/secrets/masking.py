@@ -69,6 +69,15 @@ class Masker:
         """The same for a text that pcmklog may have worded, whose own words stay."""
         return text if self.hide(text) == text else self._hide_but_own_words(text)
 
+    def hide_known(self, text: str) -> str:
+        """Return the text without the `known` values, even if they are encoded.  Their context is not looked at."""
+        spans = (
+            reduce(lambda inner, layer: layer.locate(*inner), layers, span)
+            for plain, layers in _peel(text)
+            for span in (self._known.find(fold_case(plain)) if self._known else ())
+        )
+        return hide_spans(text, spans)
+
     def hide_all(self, texts: Sequence[str]) -> list[str]:
         """The same for many texts: most have no word that stands beside a secret, which is found out at once."""
         cleaned = [*texts]
