@@ -101,6 +101,7 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
         ('Errcode: 13 "Permission denied"', "permission"),
         ("Permission denied (publickey,password)", "login refused"),
         ("getaddrinfo: Name or service not known", "name lookup"),
+        ('LOG:  invalid IP mask "md5": Name or service not known', "syntax"),
         ('unknown directive "lisen" in /etc/a.conf:3', "syntax"),
         ("accept: Too many open files", "limits"),
         ("connect: Connection timed out", "timeout"),
