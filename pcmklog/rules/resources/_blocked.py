@@ -28,7 +28,7 @@ NOTICED_S = 300.0  # from the death of a service to a monitor that still runs
 EXIT_S = 120.0  # from the end of a unit's main process to its failure, in which systemd kills the rest
 PHRASES = {
     **dict.fromkeys(("ban", "rule", "anti-colocation"), "the constraint {subject}"),
-    "shutdown-lock": "the cluster property shutdown-lock", "ticket": "the missing ticket {subject}",
+    "shutdown-lock": "the cluster property shutdown-lock", "ticket": "the state of ticket {subject}",
     "target-role": "the disabled resource {subject}", "clone-max": "the instance limit of {subject}",
     "opt-in": "missing location constraints", "node-kind": "the type of the remaining nodes",
     "utilization": "insufficient capacity", "health": "the health of {nodes}",
