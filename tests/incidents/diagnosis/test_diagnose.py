@@ -224,6 +224,14 @@ def test_a_start_that_failed_before_a_fencing_on_request_is_not_its_cause(tmp_pa
 
 
 @pytest.mark.slow
+def test_a_file_in_run_is_not_restored(tmp_path):
+    missing = "widgetd[700]: open(/run/keys/a.crt): No such file or directory"
+    step = report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]
+    assert "which program writes" in step
+    assert not any(word in step for word in ("Restore", "tmpfiles", "newer version"))
+
+
+@pytest.mark.slow
 def test_a_path_that_programs_make_may_be_the_job_of_the_agent(tmp_path):
     missing = "widgetd[700]: open(/var/lib/widgetd/pipes/a): No such file or directory"
     assert "newer version of the agent" in report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]

@@ -279,7 +279,8 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
     steps = [known or get_step("who-stopped" if TERMINATED.search(cause.message) else "correct")]
     if precise := _choose_precise_step(case, finding, name, cause, found.get("path", "")):
         steps, found = [get_step(precise[0])], found | precise[1]
-    steps += _list_follow_ups(case, subject, name, found.get("path", ""))
+    else:
+        steps += _list_follow_ups(case, subject, name, found.get("path", ""))
     values = {"program": _name_program(cause, finding), **_name_unit(case, subject), **found}
     if name in OF_WRONG_VALUES and (parameter := _find_untried_parameter(case, subject, cause)):
         steps.append(get_step("or-set-parameter"))
@@ -344,6 +345,9 @@ def _choose_precise_step(
         return "own-pacemaker-files", {}
     if reason == "owner or mode" and path and (owner := DEMANDED_OWNER.search(cause.message)):
         return "give-to-owner", {"name": owner[1]}
+    may_lack_directory = posixpath.splitext(path)[1] in ("", ".pid", ".lock")
+    if reason == "missing file" and path.startswith(EMPTIED_AT_BOOT) and not may_lack_directory:
+        return "find-writer", {}
     if reason == "no space" and (usage := next(measure_space(case.store, finding.node), None)):
         return "free-listed-space", {"usage": usage.text}
     if reason == "no space" and path.count("/") > 1 and is_valid("files", path):
