@@ -10,9 +10,8 @@ from PIL import Image
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.html import page as html
 from pcmklog.report.html.chart import SIZES, render_chart
-from pcmklog.report.html.scripts import link_modules, read_asset
+from pcmklog.report.html.scripts import link_modules, read_styles
 from pcmklog.report.wording import measure_seconds
 from tests.support import charts
 from tests.support.generated_incidents import DAY_S, GENERATED
@@ -98,7 +97,7 @@ def show_alone(*contents):
     writer = charts.make_writer("app1", "app2", *(f"node{number}" for number in range(4)))
     cards = "".join(render_chart(writer, *content, key=str(number)) for number, content in enumerate(contents))
     script = link_modules("chart.js").removesuffix("}\n") + 'window.chart = modules["chart.js"]; }'
-    style = "".join(map(read_asset, html.STYLES))
+    style = read_styles()
     return f'<!doctype html><meta charset="utf-8"><style>{style}</style><body>{cards}<script>{script}</script>'
 
 

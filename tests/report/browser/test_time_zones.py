@@ -80,7 +80,7 @@ def test_a_command_with_a_time_stays_and_gets_a_remark(reader):
     command = "journalctl --since '2026-12-26 10:50:00'"
     report["postmortem"]["incidents"][0]["prevention"] = [f"Read the journal:\n`{command}`"]
     reader.open(render(report, "html"), query="?zone=UTC%2B2")
-    assert reader.read(".actions .prevention .command code") == [command]
+    assert reader.read(".actions li:last-child .command code") == [command]
     assert reader.read(".actions .command-zone") == [NODE_TIME_REMARK.format("UTC")]
 
 
