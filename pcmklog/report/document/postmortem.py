@@ -1,4 +1,7 @@
-"""Arrange the post-mortem: a short answer, the timeline, the evidence and the steps."""
+"""Arrange the post-mortem: a short answer, the timeline, the evidence and the steps.
+
+If an author has written steps, they follow the short answer, because the customer may still be waiting for them.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -20,7 +23,7 @@ from pcmklog.report.narrative.parts import (
     proof,
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
-from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.narrative.parts.actions import has_noted_steps, write_actions
 from pcmklog.report.narrative.parts.comparisons import write_comparisons
 from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.narrative.parts.guides import write_guides
@@ -57,17 +60,21 @@ def build_outage_list(report: Report) -> Document:
 
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
     writer = account.writer
+    steps_lead = has_noted_steps(writer, [account])
+    minor = {other_incidents.name_by_time(own): own for own in small}
+    steps = write_actions(writer, [account], minor=minor, is_grouped=steps_lead)
     yield from answer.write_cause(account)
     yield from answer.write_impact(account)
     yield from answer.write_final_state(writer, answer.describe_final_state(writer, [account]))
     yield from answer.write_risks(writer, [account])
     yield from answer.write_attribution(account)
+    yield from steps if steps_lead else ()
     yield from authored.write_statements(writer)
     yield from write_step_table(account, account.list_evidence_lines())
     yield from proof.write_timeline(account)
     yield from proof.write_evidence(account)
     yield from write_comparisons(account)
-    yield from write_actions(writer, [account], minor={other_incidents.name_by_time(own): own for own in small})
+    yield from () if steps_lead else steps
     yield from proof.write_notes_on(account)
     yield from proof.write_doubts(account, *lacks.write_lacks(writer, [account]))
     yield from proof.write_ruled_out(account)
@@ -90,7 +97,10 @@ def _write_overview(writer: Writer, accounts: Sequence[Account], *, has_all_tota
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: int) -> Iterator[Block]:
+    steps_lead = has_noted_steps(writer, accounts)
+    steps = write_actions(writer, accounts, overview.label_incidents(accounts), is_grouped=steps_lead)
     yield from _write_overview(writer, accounts)
+    yield from steps if steps_lead else ()
     yield from authored.write_statements(writer)
     yield from proof.write_case_proof(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
@@ -101,7 +111,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
         yield from make_section(heading, blocks, account.incident["id"])
     yield from guidance.count_omitted_incidents(len(accounts) - len(detailed))
     yield from proof.write_other_events(writer)
-    yield from write_actions(writer, accounts, overview.label_incidents(accounts))
+    yield from () if steps_lead else steps
     yield from authored.write_remarks(writer, writer.noted)
     yield from proof.write_case_doubts(writer, *lacks.write_lacks(writer, accounts))
 

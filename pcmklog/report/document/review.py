@@ -16,7 +16,7 @@ from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.narrative.keys.types import Note
 from pcmklog.report.narrative.parts import background, environment, lacks, no_incident, nodes, proof
-from pcmklog.report.narrative.parts.actions import write_review_actions
+from pcmklog.report.narrative.parts.actions import has_noted_steps, write_review_actions
 from pcmklog.report.notes import authored
 
 
@@ -39,13 +39,15 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
     """Yield the timeline, and what the customer has to know or to do.  Nothing here is about the analysis itself."""
     postmortem = writer.postmortem
     is_concluded = authored.is_replaced(writer, "cause")
+    steps, steps_lead = write_review_actions(writer, no_incident.list_actions(writer)), has_noted_steps(writer)
+    yield from steps if steps_lead else ()
     if not is_concluded:
         yield from background.write_notes(writer, headings.FINDINGS, select_findings(writer))
     yield from proof.write_other_events(writer)
     yield from proof.write_case_evidence(writer)
     if not is_concluded:
         yield from background.write_work(writer, background.select_changes(postmortem.get("planned_work", ())))
-    yield from write_review_actions(writer, no_incident.list_actions(writer))
+    yield from () if steps_lead else steps
     yield from _write_remarks_and_doubts(writer)
     if is_concluded or authored.is_replaced(writer, "doubts"):
         return

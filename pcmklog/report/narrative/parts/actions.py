@@ -17,6 +17,8 @@ HEADING = "What to do"
 OPEN_WORK = "Finish the planned work:"
 LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
 WHOLE_CASE = "For all incidents:"
+RESTORE, DO_FIRST = "Restore the service", "Do this first"
+REMOVE_CAUSE, PREVENT = "Remove the cause", "Prevent a recurrence"
 MAX_OPEN_WORK = 3
 MAX_DROPPED_STEP = 160  # characters
 
@@ -67,6 +69,10 @@ class _Plan:
         steps = self._writer.noted.get("steps", {}).get(kind, ())
         return self.add(steps, WHOLE_CASE if self._labels and self.has_introductions else "")
 
+    def end_group(self) -> None:
+        """Make the next steps name their incident again, because a label comes before them."""
+        self._lead = ""
+
     def _introduce(self, subject: Account | str) -> str:
         lead = subject if isinstance(subject, str) else self._name_incident(subject)
         is_continued, self._lead = lead == self._lead, lead
@@ -83,14 +89,17 @@ def write_actions(
     accounts: Sequence[Account],
     labels: Mapping[str, str] | None = None,
     minor: Mapping[str, Account] | None = None,
+    *,
+    is_grouped: bool = False,
 ) -> list[Block]:
     """Return the steps of some incidents, the most urgent first.  `labels` name the incidents by their ids.
 
-    The steps of the `minor` incidents, which are given by their names, come last.
+    The steps of the `minor` incidents, which are given by their names, come last.  If the list `is_grouped`, each
+    kind of step has a label.
     """
     everyone = [*accounts, *(minor or {}).values()]
     plan = _Plan(writer, labels or {}, _list_postponed([account.incident for account in everyone]))
-    restoring, preventing = _add_steps(plan, writer, accounts)
+    restoring, preventing = (_add_groups if is_grouped else _add_steps)(plan, writer, accounts)
     for name, account in (minor or {}).items():
         steps = [*account.incident["actions"], *list_tests(account), *_list_prevention(account, is_minor=True)]
         preventing += plan.add(
@@ -138,6 +147,39 @@ def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tupl
     preventing += plan.add_case_steps("prevention")
     preventing += plan.add(open_work, LATE_WORK)
     return restoring, preventing
+
+
+def _add_groups(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
+    """Return the steps of all incidents by their kind, and the steps that finish planned work after them."""
+    open_work = list_open_work(writer, accounts)
+    restoring = _add_first_steps(plan, accounts)
+    if not has_fix(writer, accounts):
+        restoring += plan.add(open_work, OPEN_WORK)
+    plan.end_group()
+    fixing = plan.add_case_steps("fix")
+    for account in accounts:
+        steps = plan.select_due(account, [*account.incident["fix"], *list_tests(account)])
+        fixing += plan.add(steps, account, is_sequence=bool(account.incident.get("precautions")))
+    plan.end_group()
+    preventing = [block for account in accounts for block in plan.add(_list_prevention(account), account)]
+    preventing += plan.add_case_steps("prevention")
+    first = RESTORE if any(account.row.get("open") for account in accounts) else DO_FIRST
+    groups = _label_groups({first: restoring, REMOVE_CAUSE: fixing, PREVENT: preventing})
+    return groups, plan.add(open_work, LATE_WORK)
+
+
+def _label_groups(groups: Mapping[str, Sequence[Block]]) -> list[Block]:
+    """Return the groups that have steps, each after its label if there are several."""
+    filled = {label: blocks for label, blocks in groups.items() if blocks}
+    labelled: list[Block] = []
+    for label, blocks in filled.items():
+        labelled += [*make_paragraphs(plain(label if len(filled) > 1 else ""), tone="strong"), *blocks]
+    return labelled
+
+
+def has_noted_steps(writer: Writer, accounts: Sequence[Account] = ()) -> bool:
+    """Return whether an author has written a step, for the whole case or for one of some incidents."""
+    return any(map(list_noted_steps, (writer.noted, *(account.noted for account in accounts))))
 
 
 def _add_first_steps(plan: _Plan, accounts: Sequence[Account]) -> list[Block]:

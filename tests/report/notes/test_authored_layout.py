@@ -1,0 +1,27 @@
+"""The post-mortem puts an author's steps first, and prints the author's words as they were written."""
+
+import re
+
+import pytest
+
+from pcmklog import analyze
+from tests.report.notes.test_note_parts import FAILURE, cut, prepare, write
+from tests.support.logs import bundle, text
+
+
+@pytest.fixture(scope="module")
+def apply(tmp_path_factory):
+    return prepare(analyze.examine([bundle(tmp_path_factory.mktemp("one"), {"alpha1/messages": text(FAILURE)})]))
+
+
+def test_the_steps_of_an_author_come_before_the_timeline_with_a_label_for_each_kind(apply):
+    shown = write(apply("Cause: A cable.\nPrevent: Watch it.\nFix: Replace it.\nNow: Start it."))
+    assert re.findall("(?m)^## (.*)", shown)[:2] == ["What to do", "Timeline"]
+    assert (
+        "**Restore the service**\n\n1. Start it.\n\n**Remove the cause**\n\n2. Replace it.\n\n"
+        "**Prevent a recurrence**\n\n3. Watch it."
+    ) in shown
+
+
+def test_a_single_kind_of_step_has_no_label(apply):
+    assert "**" not in cut(write(apply("Cause: A cable.\nNow: Start it.")), "What to do")
