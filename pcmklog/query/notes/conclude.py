@@ -44,7 +44,6 @@ from pcmklog.rules.advice.plan import Stage, plan_actions
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
-ONLY_CITED = re.compile(r"(?i)(?:cited|none)\.?")  # the values of `Keep entry` that name no further entry
 OMITTED = "The customer's post-mortem omits this text."
 KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
 CITED_EVENT = re.compile(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
@@ -202,7 +201,7 @@ class _Writer:
                 elif field.label == "hidden_entries":
                     for key in self._resolve_keys(field, entries, "hide"):
                         conclusion.setdefault("hidden_entries", []).append(key)
-                elif ONLY_CITED.fullmatch(field.text):
+                elif is_removal(field.text):
                     conclusion.setdefault("kept_entries", [])
                 else:
                     for key in self._resolve_keys(field, entries, "keep"):

@@ -32,7 +32,7 @@ HELP = (
     "Still at risk is what would break the next failover, start or reboot. Open questions is what remains unproven.",
     'Timeline adds an entry: "Timeline: a1/messages:88213 The bond lost its last port." or "Timeline: 14:20 text".',
     'To change an entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
-    '"Keep entry: FILE:LINE, FILE:LINE" leaves only these entries and the lines that you cite in the timeline.',
+    '"Keep entry: FILE:LINE, FILE:LINE" leaves only these entries and your own. Evidence then adds no entry.',
     'Evidence adds a line, which is checked and printed verbatim: a1/messages:88213 "released bond slave" remark',
     "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence.",
     "Each replaces pcmklog's steps of its kind. A Cause keeps only the steps that protect data or restore the service.",

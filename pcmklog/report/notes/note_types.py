@@ -58,7 +58,7 @@ class Conclusion(TypedDict):
     is_whole_case: NotRequired[bool]  # it also replaces the parts that a report has only once
     withheld: NotRequired[list[str]]  # text that got a warning, and that the customer does not see
     hidden_entries: NotRequired[list[str]]  # the keys of entries of the timeline
-    kept_entries: NotRequired[list[str]]  # if present, the timeline has only these entries and the cited ones
+    kept_entries: NotRequired[list[str]]  # if present, the timeline has only these entries and the author's own
     reworded_entries: NotRequired[list[RewordedEntry]]
     precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
     closing_steps: NotRequired[list[str]]  # and after them

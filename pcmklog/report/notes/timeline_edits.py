@@ -60,7 +60,10 @@ def edit_timeline(ours: Sequence[EventLine], conclusion: Conclusion) -> list[Eve
         ours, pinned = [], []
     hidden, kept = set(conclusion.get("hidden_entries", ())), conclusion.get("kept_entries")
     reworded = {one["entry"]: one["text"] for one in conclusion.get("reworded_entries", ())}
-    named, cited = {*reworded, *(kept or ())}, {*map(locate_event, pinned)}
+    named = {*reworded, *(kept or ())}
+    if kept is not None:  # the author chooses the rows, so evidence adds none
+        pinned = [event for event in pinned if locate_event(event) in named]
+    cited = {*map(locate_event, pinned)}
     for key, event in zip([*list_event_keys(ours), *list_event_keys(pinned)], [*ours, *pinned], strict=True):
         if key in hidden:
             event["is_hidden"] = True

@@ -25,3 +25,11 @@ def test_the_steps_of_an_author_come_before_the_timeline_with_a_label_for_each_k
 
 def test_a_single_kind_of_step_has_no_label(apply):
     assert "**" not in cut(write(apply("Cause: A cable.\nNow: Start it.")), "What to do")
+
+
+def test_evidence_adds_no_row_if_the_author_chooses_the_rows(apply):
+    notes = "Evidence: alpha1/messages:1\nEvidence: alpha1/messages:2\nTimeline: alpha1/messages:3 The start failed."
+    assert "messages:1" in cut(write(apply(notes)), "Timeline")
+    shown = write(apply(f"{notes}\nKeep entry: none"))
+    assert re.findall(r"messages:(\d)", cut(shown, "Timeline")) == ["3"]
+    assert "messages:1" in cut(shown, "Evidence")
