@@ -1,5 +1,6 @@
 """The parts of a document.  No text in them is markup."""
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
@@ -110,6 +111,12 @@ class Document(NamedTuple):
 def plain(text: str) -> Text:
     """Return our own words as a text."""
     return [Piece(text)] if text else []
+
+
+def read_text(text: str) -> Text:
+    """Return one line of an author, in which backticks mark code and nothing else is highlighted."""
+    parts = enumerate(re.split(r"`([^`]+)`", wording.flatten_text(text)))
+    return [Piece(part, "command" if place % 2 else "text") for place, part in parts if part]
 
 
 def shorten_plainly(value: object, limit: int = 300) -> Text:

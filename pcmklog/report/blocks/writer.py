@@ -1,7 +1,7 @@
 """Turn the sentences, entries and steps of a JSON report into the texts and blocks of a document."""
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import groupby
 from typing import Literal
@@ -19,12 +19,14 @@ from pcmklog.report.blocks.model import (
     end_sentence,
     join_texts,
     make_paragraphs,
+    read_text,
 )
 from pcmklog.report.blocks.names import collect_names, mark_names
 from pcmklog.report.code_blocks import LIST_MARKER, split_code
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts, Postmortem
 from pcmklog.report.narrative.types import Prose, Span
+from pcmklog.report.notes.note_steps import list_noted_steps
 from pcmklog.report.notes.restatements import EntryTraces
 from pcmklog.report.notes.withdrawal import trace_edited_entries
 from pcmklog.report.quotations import (
@@ -71,6 +73,12 @@ class Writer:
         """The entries that this reader must not find in our sentences, because an author has changed them."""
         return trace_edited_entries(self.postmortem) if self.reader == "customer" else []
 
+    @cached_property
+    def _noted_steps(self) -> set[str]:
+        incidents = (*self.postmortem.get("incidents", ()), *self.postmortem.get("other_incidents", ()))
+        parts = (self.noted, *(incident["noted"] for incident in incidents if "noted" in incident))
+        return {step for noted in parts for step in list_noted_steps(noted)}
+
     def resolve(self, prose: Prose) -> Text:
         """Return the sentences of a narrative."""
         return [piece for part in prose for piece in ([Piece(part)] if isinstance(part, str) else self._resolve(part))]
@@ -95,7 +103,7 @@ class Writer:
         return [*mark_names(text, self._names, names)]
 
     def read_markup(self, text: str) -> Text:
-        """Return one of our sentences, or an author's, in which backticks mark code."""
+        """Return one of our sentences, in which backticks mark code."""
         pieces: list[Piece] = []
         for place, part in enumerate(re.split(r"`([^`]+)`", text)):
             pieces += [Piece(part, "command")] if place % 2 else self.mark(part)
@@ -140,13 +148,13 @@ class Writer:
         if entry.get("unverified") and self.reader == "customer":
             return []
         if entry.get("basis") == NOTES and not entry["lines"]:
-            return self.write_step(entry["text"])
+            return self.write_note(entry["text"])
         words = entry.get("for_customer", entry["text"]) if self.reader == "customer" else entry["text"]
-        text = self.read_markup(words) if entry.get("basis") == NOTES or not entry["lines"] else self.mark(words)
+        text = self.mark(words) if entry["lines"] else self.read_markup(words)
         message = entry.get("message") or entry["quote"]
         if entry.get("basis") == NOTES:
             quoted = self.quote(message) if message else self.quote_line(entry["lines"][0])
-            return make_paragraphs(join_texts(self.cite([quoted], entry["lines"]), text))
+            return make_paragraphs(join_texts(self.cite([quoted], entry["lines"]), read_text(words)))
         if message:
             return make_paragraphs(self.cite(join_texts(text, [self.quote(message)]), entry["lines"]))
         if entry["lines"] and (quotes_lines or not text):
@@ -155,31 +163,38 @@ class Writer:
         return make_paragraphs(self.cite(text, entry["lines"]))
 
     def write_step(self, step: str) -> list[Block]:
-        """Return a step, or an author's text: paragraphs, lists, commands on lines of their own, and fenced code."""
+        """Return a step: paragraphs, lists, commands on lines of their own, and fenced code."""
+        return self.write_note(step) if step in self._noted_steps else self._write_text(step, self.read_markup)
+
+    def write_note(self, text: str) -> list[Block]:
+        """Return an author's text.  No name is highlighted, because an ordinary word can also be a resource's name."""
+        return self._write_text(text, read_text)
+
+    def _write_text(self, step: str, read: Callable[[str], Text]) -> list[Block]:
         blocks: list[Block] = []
         for piece, language in split_code(wording.escape_controls(step)):
             if language:
                 blocks.append(Code(piece.split("\n"), are_commands=False, language=language))
             else:
-                blocks += self._split_commands(piece)
+                blocks += self._split_commands(piece, read)
         zone = describe_command_zone(self.report, COMMAND.findall(step))
         return [*blocks, *make_paragraphs(self.mark(zone), tone="quiet")]
 
-    def _split_commands(self, text: str) -> Iterator[Block]:
+    def _split_commands(self, text: str, read: Callable[[str], Text]) -> Iterator[Block]:
         lines = (line.strip() for line in text.split("\n") if line.strip())
         for are_commands, group in groupby(lines, lambda line: bool(COMMAND.fullmatch(line))):
             if are_commands:
                 yield self.write_commands(line[1:-1] for line in group)
             else:
-                yield from self._split_lists(group)
+                yield from self._split_lists(group, read)
 
-    def _split_lists(self, lines: Iterable[str]) -> Iterator[Block]:
+    def _split_lists(self, lines: Iterable[str], read: Callable[[str], Text]) -> Iterator[Block]:
         for kind, group in groupby(lines, _classify_line):
             texts = [*group]
             if kind == "paragraph":
-                yield from (Paragraph(self.read_markup(text)) for text in texts)
+                yield from (Paragraph(read(text)) for text in texts)
             else:
-                items = [make_paragraphs(self.read_markup(LIST_MARKER.sub("", text))) for text in texts]
+                items = [make_paragraphs(read(LIST_MARKER.sub("", text))) for text in texts]
                 yield Items(items, int(texts[0].partition(".")[0]) if kind == "numbered" else None)
 
     def write_commands(self, commands: Iterable[str]) -> Code:

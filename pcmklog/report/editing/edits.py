@@ -8,14 +8,13 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from difflib import SequenceMatcher
 
 from pcmklog.report import facts
-from pcmklog.report.blocks.model import Document, Items, ListedLine, Paragraph, Section, TableRow
+from pcmklog.report.blocks.model import Document, Items, ListedLine, Paragraph, Section, TableRow, read_text
 from pcmklog.report.editing.units import (
     JOINT,
     Unit,
     build_units,
     join_units,
     read_like,
-    read_text,
     spell_blocks,
     spell_unit,
 )

@@ -23,6 +23,7 @@ from pcmklog.report.blocks.model import (
     Table,
     TableRow,
     Text,
+    read_text,
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
@@ -228,12 +229,6 @@ def spell_blocks(units: Iterable[Unit]) -> str:
             case _:
                 lines += (" ".join(spell_unit(row)) for row in unit.children)
     return "\n".join(lines)
-
-
-def read_text(text: str) -> Text:
-    """Return one line of an author, in which backticks mark code."""
-    parts = enumerate(re.split(r"`([^`]+)`", wording.flatten_text(text)))
-    return [Piece(part, "command" if place % 2 else "text") for place, part in parts if part]
 
 
 def read_blocks(text: str) -> list[Block]:

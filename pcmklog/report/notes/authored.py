@@ -14,6 +14,7 @@ from pcmklog.report.blocks.model import (
     make_paragraphs,
     make_section,
     plain,
+    read_text,
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative import headings
@@ -34,7 +35,7 @@ def choose_part(writer: Writer, noted: NotedParts, part: TextPart, ours: Iterabl
     """Return the author's text if there is one, and else `ours`.  The text of a language model only follows ours."""
     if part not in noted:
         return [*ours]
-    return [*(ours if writer.is_by_model else ()), *writer.write_step(noted[part])]
+    return [*(ours if writer.is_by_model else ()), *writer.write_note(noted[part])]
 
 
 def is_replaced(writer: Writer, part: TextPart) -> bool:
@@ -52,7 +53,7 @@ def explains_case(writer: Writer) -> bool:
 
 def write_title(writer: Writer) -> Text:
     """Return the author's title for a report with several incidents or none; nothing if the notes have no title."""
-    return drop_full_stop(writer.read_markup(wording.flatten_text(writer.noted.get("title", ""))))
+    return drop_full_stop(read_text(writer.noted.get("title", "")))
 
 
 def write_citations(writer: Writer, entries: Sequence[Entry], ours: Sequence[ListedLine] = ()) -> list[Block]:
@@ -62,7 +63,7 @@ def write_citations(writer: Writer, entries: Sequence[Entry], ours: Sequence[Lis
     for entry in entries:
         if entry["lines"]:
             lines[facts.format_location(entry["lines"][0])] = _list_cited_line(writer, entry)
-            remark = writer.cite(writer.read_markup(entry["text"]), entry["lines"]) if entry["text"] else []
+            remark = writer.cite(read_text(entry["text"]), entry["lines"]) if entry["text"] else []
             remarks.append(make_paragraphs(remark))
         else:
             remarks.append(writer.write_entry(entry))
@@ -119,7 +120,7 @@ def write_statements(writer: Writer) -> Iterator[Block]:
         if statement.get("is_whole_case") or (writer.reader == "customer" and statement.get("is_for_engineer")):
             continue
         blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
-        blocks += (block for step in statement["steps"] for block in writer.write_step(step))
+        blocks += (block for step in statement["steps"] for block in writer.write_note(step))
         blocks += write_withheld(writer, statement.get("withheld", ()))
         if blocks:
             source = plain(statement["attribution"] if writer.reader == "engineer" else "")
@@ -128,5 +129,5 @@ def write_statements(writer: Writer) -> Iterator[Block]:
 
 def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
     """Return the parts of notes that are not for the customer; nothing for that reader."""
-    blocks = (block for text in texts if writer.reader == "engineer" for block in writer.write_step(text))
+    blocks = (block for text in texts if writer.reader == "engineer" for block in writer.write_note(text))
     return make_section("Notes that the customer does not see", blocks)

@@ -33,3 +33,8 @@ def test_evidence_adds_no_row_if_the_author_chooses_the_rows(apply):
     shown = write(apply(f"{notes}\nKeep entry: none"))
     assert re.findall(r"messages:(\d)", cut(shown, "Timeline")) == ["3"]
     assert "messages:1" in cut(shown, "Evidence")
+
+
+@pytest.mark.parametrize("label", ["Summary:", "Question:", "Cause:", "Fix:", "Remark:", "Timeline: alpha1/messages:3"])
+def test_a_word_that_is_also_a_name_stays_as_the_author_wrote_it(apply, label):
+    assert "The shopweb on `alpha1` failed" in write(apply(f"{label} The shopweb on `alpha1` failed."))

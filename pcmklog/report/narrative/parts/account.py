@@ -14,6 +14,7 @@ from pcmklog.report.blocks.model import (
     join_texts,
     make_paragraphs,
     plain,
+    read_text,
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
@@ -79,7 +80,7 @@ class Account:
     def title(self) -> Text:
         """The title, without a full stop."""
         if noted := self.noted.get("title"):
-            return drop_full_stop(self.writer.read_markup(wording.flatten_text(noted)))
+            return drop_full_stop(read_text(noted))
         title = drop_full_stop(self.writer.resolve(self.narrative["title"]))
         if "title" in self.noted or self.is_overruled or self.is_withdrawn(title):
             return drop_full_stop(self.writer.resolve(self.narrative["event"]))
@@ -89,7 +90,7 @@ class Account:
     def impact(self) -> Text:
         """The first paragraph."""
         if self.has_noted_impact:
-            return self.writer.read_markup(extract_opening(self.noted["impact"]))
+            return read_text(extract_opening(self.noted["impact"]))
         return self.writer.resolve(self.narrative["impact"])
 
     @property
@@ -112,7 +113,7 @@ class Account:
             return make_paragraphs(plain(self.incident["not_established"]))
         ours = (entry for entry in self.incident["cause"] if entry.get("basis") != NOTES)  # beside a language model's
         own_finding = (block for entry in ours for block in self.writer.write_entry(entry))
-        return [*self.writer.write_step(self.noted["cause"]), *own_finding]
+        return [*self.writer.write_note(self.noted["cause"]), *own_finding]
 
     def _repeats_title(self, sentence: Text) -> bool:
         """Return whether a sentence on an excerpt is its title, as happens when we can only quote a line."""
@@ -197,7 +198,7 @@ def apply_wording(event: EventLine) -> EventLine:
     if "noted_text" not in event:
         return event
     parts = enumerate(re.split(r"`([^`]+)`", wording.flatten_text(event["noted_text"])))
-    text: Prose = [{"kind": "command" if place % 2 else "unmarked", "text": part} for place, part in parts if part]
+    text: Prose = [{"kind": "command", "text": part} if place % 2 else part for place, part in parts if part]
     reworded: EventLine = {**event, "text": text}
     return reworded
 

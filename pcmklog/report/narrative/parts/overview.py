@@ -16,6 +16,7 @@ from pcmklog.report.blocks.model import (
     make_paragraphs,
     make_section,
     plain,
+    read_text,
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.code_blocks import extract_opening
@@ -228,7 +229,7 @@ def describe_cause_briefly(account: Account) -> Text:
         if not (cause or account.is_concluded):  # the author explains all incidents together
             return []
         title = account.noted.get("title") if account.is_established else ""
-        text = end_sentence(account.writer.read_markup(SENTENCE_END.split(extract_opening(title or cause))[0]))
+        text = end_sentence(read_text(SENTENCE_END.split(extract_opening(title or cause))[0]))
     elif account.is_withdrawn(text):
         text = account.plain_cause if account.is_established else []
     elif account.is_established and (heading := account.narrative["brief"]["cause_heading"]):
