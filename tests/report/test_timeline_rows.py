@@ -99,8 +99,8 @@ def test_keep_entry_removes_the_other_rows_and_no_sentence(done):
     assert set(before) <= set(after)
 
 
-def test_keep_entry_without_a_key_leaves_the_cited_lines(done):
-    rows, _ = split_postmortem(done, "Keep entry: n2/messages:1\nEvidence: n2/messages:1\nTimeline: 10:30 The customer called.")
+def test_keep_entry_leaves_a_merged_row_and_the_rows_of_the_author(done):
+    rows, _ = split_postmortem(done, "Keep entry: n2/messages:1\nTimeline: 10:30 The customer called.")
     assert (len(rows), len(select_rows(rows, MERGED)), len(select_rows(rows, "customer called"))) == (2, 1, 1)
 
 
