@@ -22,7 +22,7 @@ VALUES = {
     "<time>": "08:29",
     "<the zone that the post-mortem uses>": "UTC-07:00",
     "<exact words of that line>": "systemctl mask squid",
-    '<the change, the fault and the cluster\'s reaction, or "Not established." and what you suspect>': CAUSE,
+    '<the answers and the explanation, or "Not established." and what you suspect>': CAUSE,
     "<step that removes the cause>": "Unmask the unit.",
 }
 

@@ -39,7 +39,7 @@ HELP = (
     'Only Now replaces those steps, and "Now: none" removes them.',
     "Action is what was already done, and Remark is anything else for the customer.",
     "Rejected says why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
-    "For a short post-mortem, state each fact once, and stay below about 400 words.",
+    "Answer the customer's questions first, state each fact once, and say how to verify the fix.",
 )
 WHOLE_CASE = "The fields before the first heading are about all incidents together."
 QUESTION = "What failed, why, and what should be done?"
