@@ -27,6 +27,7 @@ HEADINGS = {
 """The usual parts, in the order of reading, by the classes with which scripts and styles find them."""
 CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
     headings.WHAT_HAPPENED: "of-cause",
+    headings.OPEN_QUESTIONS: "of-doubts",
     headings.COMPARISONS: "of-comparisons",
     **dict.fromkeys(headings.STEP_TABLES.values(), "of-step-table"),
     headings.OTHER_INCIDENTS: "of-others",

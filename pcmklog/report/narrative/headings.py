@@ -13,6 +13,7 @@ COMPARISONS = "Comparisons"
 ACTIONS_TAKEN = "Actions taken"
 REMARKS = "Remarks"
 NOT_ESTABLISHED = "Not established"
+OPEN_QUESTIONS = "Open questions"  # in the place of "Not established", above an author's text
 RULED_OUT = "Ruled out"
 OTHER_INCIDENTS = "Other incidents"
 

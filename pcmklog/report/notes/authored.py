@@ -23,6 +23,7 @@ from pcmklog.report.quotations import format_message
 from pcmklog.words import join_in_order
 
 TextPart = Literal["question", "cause", "impact", "state", "risks", "doubts"]
+MAX_CONTEXT = 150  # characters of a long line on each side of a quotation
 CONCLUDED = "{} wrote the conclusion."
 CONCLUDED_SOME = "{} wrote the conclusion for {}."
 EDITED = "{} edited this report."
@@ -71,14 +72,15 @@ def write_citations(writer: Writer, entries: Sequence[Entry], ours: Sequence[Lis
 
 
 def _list_cited_line(writer: Writer, entry: Entry) -> ListedLine:
-    """Return a line in which the author's quotation is visible.  A long line is cut down to that quotation."""
+    """Return a line in which the author's quotation is visible.  A long line keeps its program and some context."""
     line, quoted = entry["lines"][0], entry.get("message", "")
     listed, whole = writer.list_line({**line, "at": entry["at"]}), format_message(line["text"])
     if not quoted or quoted not in whole:
         return listed
     if len(whole) > MAX_WHOLE_MESSAGE and quoted != whole:
         before, _, after = whole.partition(quoted)
-        return listed._replace(text=" ".join(filter(None, (before and "...", quoted, after and "..."))))
+        before, after = wording.shorten(before, MAX_CONTEXT), wording.shorten(after, MAX_CONTEXT)
+        return listed._replace(text=f"{before}{quoted}{after}")
     return listed if quoted in listed.text else listed._replace(text=whole)
 
 

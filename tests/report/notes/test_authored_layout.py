@@ -8,10 +8,12 @@ from pcmklog import analyze
 from tests.report.notes.test_note_parts import FAILURE, cut, prepare, write
 from tests.support.logs import bundle, text
 
+LINES = [*FAILURE, (66, f"alpha1 nginx[7]: reading /etc/a.pem: cannot load certificate: {'no start line ' * 30}")]
+
 
 @pytest.fixture(scope="module")
 def apply(tmp_path_factory):
-    return prepare(analyze.examine([bundle(tmp_path_factory.mktemp("one"), {"alpha1/messages": text(FAILURE)})]))
+    return prepare(analyze.examine([bundle(tmp_path_factory.mktemp("one"), {"alpha1/messages": text(LINES)})]))
 
 
 def test_the_steps_of_an_author_come_before_the_timeline_with_a_label_for_each_kind(apply):
@@ -38,3 +40,8 @@ def test_evidence_adds_no_row_if_the_author_chooses_the_rows(apply):
 @pytest.mark.parametrize("label", ["Summary:", "Question:", "Cause:", "Fix:", "Remark:", "Timeline: alpha1/messages:3"])
 def test_a_word_that_is_also_a_name_stays_as_the_author_wrote_it(apply, label):
     assert "The shopweb on `alpha1` failed" in write(apply(f"{label} The shopweb on `alpha1` failed."))
+
+
+def test_a_short_quotation_from_a_long_line_keeps_the_program_and_its_context(apply):
+    shown = write(apply('Evidence: alpha1/messages:4 "cannot load certificate"'))
+    assert re.search("nginx: reading /etc/a.pem: cannot load certificate: no start line.*…", cut(shown, "Evidence"))

@@ -133,10 +133,13 @@ def test_each_field_replaces_its_whole_part(request, kind, heading, cause):
     report = request.getfixturevalue(kind)(f"Author: Dana\n{heading}{ALL_PARTS}Timeline: none")
     title, _, *parts = re.sub(r" \(\d\d:\d\d:\d\d\)|\*Times are given.*\n\n", "", write(report)).strip().split("\n\n")
     assert list_warnings(report) == []
+    steps = ["1. The first step.", "2. The second step."]
+    if kind == "one":
+        steps = ["**Do this first**", steps[0], "**Prevent a recurrence**", steps[1]]
     assert [title, *parts] == [
         "# The title", "**Question:** The question?", f"**{cause}:** The cause.", "**Impact:** The impact.",
         "**State at the end of the logs:** The state.", "**Still at risk:** The risk.", "*Dana wrote the conclusion.*",
-        "## What to do", "1. The first step.", "2. The second step.", "## Not established", "The doubt.",
+        "## What to do", *steps, "## Open questions", "The doubt.",
     ]  # fmt: skip
 
 

@@ -14,7 +14,7 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import NOTES, Entry
+from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts
 from pcmklog.report.narrative.parts.account import Account, apply_wording
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import EventLine
@@ -95,12 +95,17 @@ def write_doubts(account: Account, *further: Block) -> list[Block]:
         blocks += [*make_paragraphs(plain(UNLINKED)), *nearby]
     blocks += make_paragraphs(join_texts(*account.list_unless_overruled(narrative["doubts"])))
     blocks += further
-    return make_section(headings.NOT_ESTABLISHED, authored.choose_part(writer, account.noted, "doubts", blocks))
+    return _choose_doubts(writer, account.noted, blocks)
 
 
 def write_case_doubts(writer: Writer, *ours: Block) -> list[Block]:
     """Return the part "Not established" of a report with several incidents, or with none."""
-    return make_section(headings.NOT_ESTABLISHED, authored.choose_part(writer, writer.noted, "doubts", ours))
+    return _choose_doubts(writer, writer.noted, ours)
+
+
+def _choose_doubts(writer: Writer, noted: NotedParts, ours: Sequence[Block]) -> list[Block]:
+    heading = headings.OPEN_QUESTIONS if "doubts" in noted else headings.NOT_ESTABLISHED
+    return make_section(heading, authored.choose_part(writer, noted, "doubts", ours))
 
 
 def write_notes_on(account: Account) -> list[Block]:
