@@ -12,6 +12,7 @@ LANGUAGE = "[a-z][a-z0-9-]{0,15}"
 OPENING_FENCE = re.compile(rf"```(?:{LANGUAGE})?\n")
 BLOCK = re.compile(rf"(?ms)\n?^(`{{3,}})({LANGUAGE})?\n(.*?)(?:\n\1$\n?|\Z)")
 LIST_MARKER = re.compile(r"^(?:-|(?P<number>\d{1,3})\.) ")  # of an item in an author's text
+TABLE_ROW = re.compile(r"\|.*\|$", re.MULTILINE)  # in an author's text
 STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(rf"`*{OPENING_FENCE.pattern}"), re.compile(r"\n(?:`{3,}|`[^`\n]+`)\Z")
 
 
@@ -35,17 +36,18 @@ def omit_code(text: str) -> str:
 
 
 def extract_opening(text: str) -> str:
-    """Return the first paragraph of a text on one line, without blocks of code and the markers of a list."""
+    """Return the first paragraph of a text on one line, without code blocks, tables and the markers of a list."""
     lines = omit_code(text).strip().partition("\n\n")[0].split("\n")
-    return " ".join(LIST_MARKER.sub("", line) for line in lines)
+    return " ".join(LIST_MARKER.sub("", line) for line in lines if not TABLE_ROW.match(line))
 
 
 def join_texts(*texts: str) -> str:
-    """Join texts with blanks, but keep code and lists on lines of their own."""
+    """Join texts with blanks, but keep code, lists and tables on lines of their own."""
     parts: list[str] = []
     for text in filter(None, texts):
         if parts:
-            is_apart = STARTS_WITH_CODE.match(text) or LIST_MARKER.match(text) or ENDS_WITH_CODE.search(parts[-1])
+            starts_with_block = STARTS_WITH_CODE.match(text) or LIST_MARKER.match(text) or TABLE_ROW.match(text)
+            is_apart = starts_with_block or ENDS_WITH_CODE.search(parts[-1])
             parts.append("\n" if is_apart else " ")
         parts.append(text)
     return "".join(parts)

@@ -19,6 +19,7 @@ from pcmklog.query.notes.labels import (
     MODEL_AUTHOR,
     ONE_LINE,
     PART_LABELS,
+    PROSE,
     STEPS,
     TIMELINE_EDITS,
     WITHHELD,
@@ -327,9 +328,17 @@ class _Reader:
         self._margin = self._state.sCount[line]
         if block.kind == "label":
             self._label_margin = self._margin
-        if block.kind != "command" and self._label != "evidence":  # the form decides what is emphasised
+        if block.kind != "command" and self._label != "evidence" and not self._is_bold_paragraph(line, block):
             block = block._replace(text=BOLD.sub(lambda found: found[1] or found[2], block.text))
         self._add(block)
+
+    def _is_bold_paragraph(self, line: int, block: Block) -> bool:
+        """Return whether a line is a whole paragraph in bold.  One that can become a title or a summary never is."""
+        is_opening = block.kind == "label" or not self.blocks[-1].text
+        can_be_bold = self._label in (("risks", "remarks") if is_opening else PROSE) and (is_opening or block.is_apart)
+        below = self._get_text(line + 1)
+        is_whole = block.text.startswith("**") and " " in block.text and BOLD.fullmatch(block.text)
+        return bool(can_be_bold and is_whole and (not below or self._find_label(line + 1, below)))
 
     def _make_item(self, line: int, text: str) -> Block:
         return Block("item", line, text, level=self._state.level + 1, marker=self._marker if self._is_item else "-")

@@ -24,7 +24,7 @@ from pcmklog.query.notes.labels import (
     split_label,
 )
 from pcmklog.query.notes.part_edits import extract_edits
-from pcmklog.report.code_blocks import SHELL, fence_code
+from pcmklog.report.code_blocks import SHELL, TABLE_ROW, fence_code
 from pcmklog.report.notes.anchors import is_reference
 from pcmklog.report.notes.note_types import PartEdit
 from pcmklog.words import COMMAND
@@ -204,6 +204,8 @@ class _Parser:
         is_beside_code = bool(COMMAND.fullmatch(text)) or last.text.endswith("`")
         if not last.text:
             last.line, last.text = number, text
+        elif last.label in PROSE and (TABLE_ROW.match(text) or TABLE_ROW.match(last.text.rpartition("\n")[2])):
+            last.text += f"\n\n{text}" if is_apart else f"\n{text}"
         elif self._is_below_title and not (is_item or is_beside_code):
             last.text = f"{last.text.removesuffix(':')}: {text}"
         elif is_apart and last.label in (*PROSE, *STEPS) and not (is_beside_code or _has_unknown_label(text)):

@@ -14,6 +14,8 @@ from pcmklog.report.blocks.model import (
     ListedLine,
     Paragraph,
     Piece,
+    Table,
+    TableRow,
     Text,
     drop_full_stop,
     end_sentence,
@@ -22,7 +24,7 @@ from pcmklog.report.blocks.model import (
     read_text,
 )
 from pcmklog.report.blocks.names import collect_names, mark_names
-from pcmklog.report.code_blocks import LIST_MARKER, split_code
+from pcmklog.report.code_blocks import LIST_MARKER, TABLE_ROW, split_code
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts, Postmortem
 from pcmklog.report.narrative.types import Prose, Span
@@ -40,6 +42,8 @@ from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]
 """An engineer has the bundle and pcmklog, and so can use the ids of incidents and findings."""
+BOLD_PARAGRAPH = re.compile(r"([^*`]+: )?\*\*((?:(?!\*\*).)+)\*\*")  # a label may have been put before it
+TABLE_RULE = re.compile(r"\|(?: *:?-+:? *\|)+")
 MAX_QUOTE = 300  # characters; the citation leads to the rest
 
 
@@ -49,10 +53,28 @@ def _make_quote(message: str) -> Piece:
     return Piece(wording.shorten(text, MAX_QUOTE), "quote")
 
 
-def _classify_line(line: str) -> Literal["paragraph", "numbered", "bulleted"]:
+def _classify_line(line: str) -> Literal["paragraph", "numbered", "bulleted", "table"]:
     if marker := LIST_MARKER.match(line):
         return "numbered" if marker["number"] else "bulleted"
-    return "paragraph"
+    return "table" if TABLE_ROW.match(line) else "paragraph"
+
+
+def _read_paragraph(line: str, read: Callable[[str], Text]) -> Paragraph:
+    if bold := BOLD_PARAGRAPH.fullmatch(line):
+        return Paragraph(read(bold.expand(r"\1\2")), "strong")
+    return Paragraph(read(line))
+
+
+def _read_table(lines: Sequence[str]) -> Iterator[Block]:
+    """Yield a table of an author.  Lines that make no regular table stay text."""
+    cells = [[own.strip().replace("\\|", "|") for own in re.split(r"(?<!\\)\|", line[1:-1])] for line in lines]
+    heads, rows = cells[0], cells[2:]
+    if any(map(any, rows)) and TABLE_RULE.fullmatch(lines[1]) and all(len(row) == len(heads) for row in rows):
+        body = [TableRow([*map(read_text, row)]) for row in rows]
+        last = len(heads) - 1
+        yield Table([head.replace("`", "") for head in heads], body, main_column=last)
+    else:
+        yield from make_paragraphs(*map(read_text, lines))
 
 
 class Writer:
@@ -192,7 +214,9 @@ class Writer:
         for kind, group in groupby(lines, _classify_line):
             texts = [*group]
             if kind == "paragraph":
-                yield from (Paragraph(read(text)) for text in texts)
+                yield from (_read_paragraph(text, read) for text in texts)
+            elif kind == "table":
+                yield from _read_table(texts)
             else:
                 items = [make_paragraphs(read(LIST_MARKER.sub("", text))) for text in texts]
                 yield Items(items, int(texts[0].partition(".")[0]) if kind == "numbered" else None)

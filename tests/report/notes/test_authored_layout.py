@@ -5,6 +5,9 @@ import re
 import pytest
 
 from pcmklog import analyze
+from pcmklog.report import render
+from pcmklog.report.editing.edits import build_edited_postmortem
+from pcmklog.report.markdown.document import render_document
 from tests.report.notes.test_note_parts import FAILURE, cut, prepare, write
 from tests.support.logs import bundle, text
 
@@ -45,3 +48,20 @@ def test_a_word_that_is_also_a_name_stays_as_the_author_wrote_it(apply, label):
 def test_a_short_quotation_from_a_long_line_keeps_the_program_and_its_context(apply):
     shown = write(apply('Evidence: alpha1/messages:4 "cannot load certificate"'))
     assert re.search("nginx: reading /etc/a.pem: cannot load certificate: no start line.*…", cut(shown, "Evidence"))
+
+
+TABLE = "| Votes | Result |\n| --- | --- |\n| `a\\|b` | up |\n| 5 | down |"
+
+
+def test_a_table_and_a_bold_paragraph_reach_each_output(apply):
+    report = apply(f"Cause: The **votes** were:\n{TABLE}\nSo it fell.\n\n**Do not reboot `alpha1`.**\nFix: Reset them.")
+    assert f"The votes were:\n\n{TABLE}\n\nSo it fell.\n\n**Do not reboot `alpha1`.**\n" in write(report)
+    assert write(report).startswith("# The votes were: So it fell\n")
+    assert TABLE in render_document(build_edited_postmortem(report))
+    assert re.search(r"5 +down", render(report, "text"))
+    assert "**" not in render(report, "text")
+
+
+def test_markup_in_a_cell_stays_text_and_so_does_an_irregular_table(apply):
+    assert "| 5 | \\<b\\> |" in write(apply(f"Remark: {TABLE.replace('down', '<b>')}"))
+    assert "\\| 5 \\| down \\| more \\|" in write(apply(f"Remark: {TABLE} more |"))
