@@ -71,8 +71,7 @@ def _read_table(lines: Sequence[str]) -> Iterator[Block]:
     heads, rows = cells[0], cells[2:]
     if any(map(any, rows)) and TABLE_RULE.fullmatch(lines[1]) and all(len(row) == len(heads) for row in rows):
         body = [TableRow([*map(read_text, row)]) for row in rows]
-        last = len(heads) - 1
-        yield Table([head.replace("`", "") for head in heads], body, main_column=last)
+        yield Table([head.replace("`", "") for head in heads], body, main_column=len(heads) - 1)
     else:
         yield from make_paragraphs(*map(read_text, lines))
 
