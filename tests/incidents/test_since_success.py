@@ -6,6 +6,7 @@ from pcmklog import pipeline
 from pcmklog.analyze import analyze, evidence
 from pcmklog.incidents.comparisons.changes.candidates import Candidate
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, list_linked_changes, rank_all_changes
+from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems, list_subsystems
 from pcmklog.incidents.comparisons.changes.surroundings import link_companions
 from pcmklog.incidents.comparisons.changes.value import Failed, Link, RankedChange
 from pcmklog.incidents.comparisons.collect import find_leads
@@ -63,6 +64,12 @@ def test_a_change_and_an_error_share_an_object(change, error):
 )
 def test_a_general_directory_or_another_subnet_is_no_link(change, error):
     assert not any(rate_match(one, other) for one in list_objects(change) for other in list_objects(error))
+
+
+@pytest.mark.parametrize(("option", "is_linked"), [("-e 5", True), ("-v 0 -n 2", True), ("-s", False)])
+def test_a_change_of_the_votes_is_linked_to_a_loss_of_quorum(option, is_linked):
+    linker = Linker(link_subsystems(["n1 lost quorum when n3 was shut down"]))
+    assert bool(linker.match(list_subsystems(f"corosync-quorumtool {option}"))) is is_linked
 
 
 def test_a_package_matches_its_library():

@@ -47,7 +47,7 @@ def compare_failure(
     cited = {proof for claim in report.select_graded("cause") for proof in claim.evidence}
     ranked = [lead for lead in ranked if lead.proof not in cited]
     if not is_open:
-        changes = select_changes(_select_linked(ranked), comparison, triggers)
+        changes = select_changes(_select_linked(ranked, has_cited_cause=bool(cited)), comparison, triggers)
         is_startup = failed is not None and failed.kind == "startup"
         is_only_refusal = is_startup and all(isinstance(claim, Found) for claim in report.select_graded("cause"))
         # A daemon's reason for refusing to start, such as an unknown address, may have held only during the boot.
@@ -60,13 +60,15 @@ def compare_failure(
     return replace(comparison, differences=differences, new_lines=new_lines)
 
 
-def _select_linked(ranked: Sequence[Lead]) -> list[Lead]:
+def _select_linked(ranked: Sequence[Lead], *, has_cited_cause: bool) -> list[Lead]:
     """Return the changes that are worth showing next to a proven cause, which already explains why units stopped."""
     linked = []
     for place, lead in enumerate(lead for lead in ranked if not isinstance(lead.subject, UnitsChanged)):
-        change = lead.change
-        is_best_link = place == 0 and change is not None and change.is_linked and not change.is_only_file_time
-        if is_best_link or (change is not None and change.strength == "strong"):
+        if (change := lead.change) is None:
+            continue
+        # A finding that is the whole cause, such as a loss of quorum, has no path or name to share with a change.
+        is_linked = change.is_linked or (not has_cited_cause and change.link.kind == "error class")
+        if (place == 0 and is_linked and not change.is_only_file_time) or change.strength == "strong":
             linked.append(lead)
     return linked
 
