@@ -381,7 +381,8 @@ class _Renderer:
         """Return a step, or what is advised instead if one of its risks rules it out."""
         if replacement := self.guard.find_replacement(text):
             return split_template(lay_out_template(f"1. {replacement}"))[1].rstrip()
-        return self.guard.drop_wants(text)
+        references = (_split_reference(line) for line in LAID_OUT_REFERENCE.findall(text))
+        return self.guard.drop_wants(text, ((name, self._bind(own)) for name, own in references))
 
     def _add_cautions(self, step: StepDraft, part: Sequence[str]) -> None:
         """Add the cautions for the risks of some sentences and their commands, unless the step already has them."""

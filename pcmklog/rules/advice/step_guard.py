@@ -27,11 +27,11 @@ class StepGuard(NamedTuple):
         risks = (risk for risk in _list_declared(text) if load_risks()[risk].instead)
         return next(filter(None, (self._assess(risk, self.lookup).replacement for risk in risks)), "")
 
-    def drop_wants(self, text: str) -> str:
+    def drop_wants(self, text: str, commands: Iterable[tuple[str, Lookup]]) -> str:
         """Return a step whose drop-in only orders its unit, if that unit is deliberately not started on a node."""
         if WITH_WANTS not in text or not isinstance(self.cluster, Store):
             return text
-        unit = self.lookup("unit")
+        unit = next((lookup("unit") for name, lookup in commands if f"@{name}" == WITH_WANTS), None)
         return text.replace(WITH_WANTS, WITHOUT_WANTS) if unit and is_disabled_on_any_node(self.cluster, unit) else text
 
     def list_cautions(self, text: str, commands: Iterable[tuple[str, Lookup]]) -> list[str]:

@@ -160,6 +160,14 @@ def test_a_drop_in_does_not_start_a_unit_that_is_disabled_on_a_node(tmp_path, co
     assert ("Wants=db.service" in lines, "After=db.service" in lines) == (has_wants, True)
 
 
+@pytest.mark.parametrize(("disabled", "has_wants"), [("db", True), ("keys", False)])
+def test_wants_depends_on_the_unit_of_the_command(tmp_path, disabled, has_wants):
+    environment = detect_environment(load_store(tmp_path, [run_on("a", f"systemctl disable {disabled}")]))
+    values = {"unit": "db.service", "name": "keys.service"}
+    (step,) = render_steps("1. Order it:\n@order-before-pacemaker unit=<name>", environment, values.get)
+    assert ("Wants=keys.service" in " ".join(step.command_lines)) is has_wants
+
+
 @pytest.mark.parametrize(
     "unit", ["db.service", r"srv-mail\x2dspool.mount", r"key\x2dsync@eu:1.service", r"\x2ea.mount"]
 )
