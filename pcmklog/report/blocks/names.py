@@ -12,7 +12,10 @@ from pcmklog.report.facts import Report
 from pcmklog.words import NOBODY
 
 UNIT_ESCAPE = r"\\x[0-9a-f]{2}"  # systemd calls the mount of /srv/mail-spool `srv-mail\x2dspool.mount`
-TOKEN = compile_lazily(rf'"[^"]*"|(?:#(?=[a-z]))?(?:[\w/@*<]|{UNIT_ESCAPE})(?:[\w./@:=+*<>%-]|&\b|{UNIT_ESCAPE})*')
+NODE_MAP = r"(?<![\w-])[\w-]+=[\w.:-]+(?:;[\w.:-]+)+"  # such as pcmk_delay_base=a:5s;b:0s
+TOKEN = compile_lazily(
+    rf'"[^"]*"|{NODE_MAP}|(?:#(?=[a-z]))?(?:[\w/@*<]|{UNIT_ESCAPE})(?:[\w./@:=+*<>%-]|&\b|{UNIT_ESCAPE})*'
+)
 """A quotation, which is never marked, or a word with the punctuation that names may contain."""
 OBVIOUS_NAME = compile_lazily(
     r"/[\w.*<-][^:]*"  # a path

@@ -76,6 +76,7 @@ def test_several_nodes_are_listed_in_natural_order():
         ('It logged "n1 is down".', []),
         (r"systemd stopped srv-mail\x2dspool.mount.", [r"srv-mail\x2dspool.mount"]),
         (r"Start key\x2dsync@eu:1.service on n1.", [r"key\x2dsync@eu:1.service", "n1"]),
+        ("Set pcmk_delay_base=n1:50s;n2:0s; then wait.", ["pcmk_delay_base=n1:50s;n2:0s"]),
         (r"Wait for dev-disk-by\x2duuid-7.device.", [r"dev-disk-by\x2duuid-7.device"]),
         (r"Restart db@a\x2dn1 or \x2esnap.automount.", [r"db@a\x2dn1", r"\x2esnap.automount"]),
         (r"Edit /etc/systemd/system/a\x2db@eu:1.service.", [r"/etc/systemd/system/a\x2db@eu:1.service"]),
