@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.comparisons.changes.value import Link, RankedChange
 from pcmklog.incidents.comparisons.comparison import Comparison, OtherVersion
-from pcmklog.incidents.comparisons.last_lines import pair_other_values, select_last_lines
+from pcmklog.incidents.comparisons.last_lines import mentions_pid, pair_other_values, select_last_lines
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.selection import select_changes
 from pcmklog.incidents.comparisons.similarity import find_other_value
@@ -35,6 +35,14 @@ def test_a_reworded_line_with_another_prefix_is_not_new():
 def test_one_word_that_turns_a_success_into_an_error_makes_a_line_new():
     failed, good = (f"the connection to the license server of this site {end}" for end in ("failed", "works"))
     assert mark(make_lines(failed), make_lines(good)) == [f"+{failed}"]
+
+
+@pytest.mark.parametrize(
+    ("message", "expected"),
+    [("stopping indexer (pid 102)", True), ("kill PID=102", True), ("pid 1024", False), ("102 rows", False)],
+)
+def test_another_program_may_mention_the_pid_of_a_daemon(message, expected):
+    assert mentions_pid(make_lines(message)[0], 102) is expected
 
 
 def test_no_line_is_marked_without_a_good_run():

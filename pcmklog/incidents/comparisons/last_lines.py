@@ -24,6 +24,7 @@ MAX_CONTEXT = 2  # usual lines before the first new one
 MAX_COMPARED = 200  # different messages of each run
 ROUNDING_S = 1.0  # some logs have whole seconds
 LAST_MOMENTS_S = 10.0  # before the last line of a lost node
+MENTIONED_PID = re.compile(r"\bpid[ =:]{1,2}(\d+)\b", re.IGNORECASE)
 STOP_BEGINS = re.compile(r"Running stop |Stopping ")
 UNIT_RESULT = re.compile(
     r"^Failed to start |Failed with result '(?:exit-code|signal|core-dump)'|code=exited,? status=1(?:/FAILURE)?$"
@@ -112,7 +113,13 @@ def _is_of_daemon(line: LogLine, subject: Subject) -> bool:
     daemon = subject.finding.daemon
     if line.program == daemon:
         return line.level not in ("debug", "trace")
-    return is_kind(line.program, "supervisors") and daemon in line.message
+    is_supervised = is_kind(line.program, "supervisors") and daemon in line.message
+    return is_supervised or mentions_pid(line, subject.finding.pid)
+
+
+def mentions_pid(line: LogLine, pid: int | None) -> bool:
+    """Return whether a program outside the cluster refers to a process by its ID."""
+    return str(pid) in MENTIONED_PID.findall(line.message) and not is_of_cluster(line)
 
 
 def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) -> list[ComparedLine]:

@@ -71,7 +71,7 @@ def _introduce_lines(comparison: Comparison) -> Prose:
     if comparison.writer == "node" or failed is None:
         return say("These are the last messages that `<node>` logged before it was lost", node=node)
     if comparison.writer == "daemon":
-        opening = say("These are the last messages of the failed daemon on `<node>`", node=failed.node)
+        opening = say("These are the last messages from or about the failed daemon on `<node>`", node=failed.node)
     elif failed.operation == "monitor":
         opening = say("These are the last messages of `<name>` up to its failed monitor", name=failed.resource)
     else:
