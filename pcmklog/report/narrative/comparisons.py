@@ -69,7 +69,7 @@ def _introduce_lines(comparison: Comparison) -> Prose:
     if comparison.writer == "fenced node":
         return say("These are the messages of other programs on `<node>` around the first failure", node=node)
     if comparison.writer == "node" or failed is None:
-        return say("These are the last messages that `<node>` logged before it was lost", node=node)
+        return say("These are the last messages that `<node>` logged before it left the cluster", node=node)
     if comparison.writer == "daemon":
         opening = say("These are the last messages from or about the failed daemon on `<node>`", node=failed.node)
     elif failed.operation == "monitor":

@@ -140,11 +140,11 @@ def test_a_timeline_row_has_a_citation_and_does_not_repeat_its_time(bundle):
 def test_the_fencing_the_outage_and_the_recovery_are_emphasised():
     rows = build(FENCED)["Timeline"][0].rows
     assert [(spell(row.cells[1]), spell(row.cells[2]).partition(" (")[0]) for row in rows if row.emphasis] == [
-        ("pcmk-3", "vip went down"),
-        ("pcmk-3", "p2 went down"),
+        ("pcmk-3", "Service vip went down"),
+        ("pcmk-3", "Service p2 went down"),
         ("pcmk-3", "The node was fenced by pcmk-1, with device f-pdu."),
-        ("pcmk-1", "p2 was running again."),
-        ("pcmk-1", "vip was running again."),
+        ("pcmk-1", "Service p2 was running again."),
+        ("pcmk-1", "Service vip was running again."),
     ]
 
 

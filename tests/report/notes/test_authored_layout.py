@@ -8,8 +8,8 @@ from pcmklog import analyze
 from pcmklog.report import render
 from pcmklog.report.editing.edits import build_edited_postmortem
 from pcmklog.report.markdown.document import render_document
-from tests.report.notes.test_note_parts import FAILURE, cut, prepare, write
 from tests.support.logs import bundle, text
+from tests.support.notes import FAILURE, cut, prepare, write
 
 LINES = [*FAILURE, (66, f"alpha1 nginx[7]: reading /etc/a.pem: cannot load certificate: {'no start line ' * 30}")]
 

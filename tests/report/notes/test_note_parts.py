@@ -3,31 +3,22 @@
 import json
 import re
 from copy import deepcopy
-from functools import cache
 
 import pytest
 
-from pcmklog import analyze, pipeline
-from pcmklog.query.notes.conclude import conclude_notes
+from pcmklog import analyze
 from pcmklog.query.notes.draft import write_draft
 from pcmklog.query.notes.labels import LABELS, PART_LABELS
-from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.notes.apply import lead_with_notes
 from pcmklog.report.notes.timeline_edits import list_event_keys
 from tests.support.documents import fold
 from tests.support.logs import bundle, text
+from tests.support.notes import FAILURE, RESULT, cut, list_fields, list_warnings, prepare, write
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import examine_once
 
 ARBITER = SAMPLES / "lab/quorum/arbiter_gone/session-report.tar.bz2"
 HEALTHY = SAMPLES / "bundles/corosync3-healthy.tar.gz"
-RESULT = "alpha1 pacemaker-controld[65]: notice: Result of"
-FAILURE = [
-    (0, f"{RESULT} start operation for shopweb on alpha1: ok"),
-    (60, f"{RESULT} monitor operation for shopweb on alpha1: error"),
-    (65, f"{RESULT} start operation for shopweb on alpha1: error"),
-]
 ALL_PARTS = """Title: The title
 Question: The question?
 Cause: The cause.
@@ -38,23 +29,6 @@ Prevent: The second step.
 Now: The first step.
 Open questions: The doubt.
 """
-
-
-def prepare(done, edit=None):
-    """Return a function that applies notes to one analysis."""
-    done = pipeline.explain(done)
-    ours = analyze.build_report(done, page=False)
-    for incident in ours["postmortem"]["incidents"] if edit else ():
-        edit(incident)
-
-    @cache
-    def apply(notes):
-        report = ours | {"postmortem": deepcopy(ours["postmortem"])}
-        report["case_notes"] = conclude_notes(done, ours, parse_notes(notes))
-        lead_with_notes(report, report["case_notes"])
-        return report
-
-    return apply
 
 
 @pytest.fixture(scope="module")
@@ -102,22 +76,6 @@ def planned(two_failures):
 @pytest.fixture(scope="module")
 def guarded(two_failures):
     return prepare(two_failures, give_warning)
-
-
-def write(report):
-    return render(report, "postmortem")
-
-
-def cut(postmortem, heading):
-    return postmortem.partition(f"\n## {heading}\n\n")[2].partition("\n## ")[0].strip()
-
-
-def list_warnings(report):
-    return [warning["text"] for warning in report["case_notes"]["warnings"]]
-
-
-def list_fields(notes):
-    return [(field.label, field.text) for section in parse_notes(notes) for field in section.fields]
 
 
 def omit_automatic(value):

@@ -14,8 +14,8 @@ from pcmklog.report.narrative.parts.account import list_accounts
 from pcmklog.report.narrative.parts.environment import describe_software
 from pcmklog.report.privacy.secrets.masking import masked
 from pcmklog.rules.advice.plan import Action, Stage
-from tests.report.notes.test_note_parts import FAILURE, cut, list_fields, list_warnings, prepare, write
 from tests.support.logs import bundle, text
+from tests.support.notes import FAILURE, cut, list_fields, list_warnings, prepare, write
 
 
 def give_diagnosis(incident):
