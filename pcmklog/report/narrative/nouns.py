@@ -2,6 +2,7 @@
 
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.report.narrative.types import EventLine
 
@@ -40,5 +41,7 @@ def _classify_evidence(row: EventLine, report: IncidentReport, *, is_name: bool)
         return "Resource"
     if name.islower() and any(name == finding.daemon for finding in findings):
         return "Daemon"
+    if UNIT_NAME.fullmatch(name):
+        return "Unit"
     is_program = is_name and any(isinstance(claim, ProgramLogged) for claim in report.cause)
     return NOUNS_BY_PROGRAM.get(name, "Program" if is_program else "")
