@@ -219,7 +219,9 @@ def list_differing_files(failure: Failure) -> Iterator[Suspect]:
 
         remedy = advise_commenting(store, remedy, file.path, line.text, [node])
     condition = Condition(Strength.FITS, [node], is_named=True)
-    yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[remedy])
+    # Each node may rightly bind to an address of its own, so a cause that explains the missing address prevails.
+    gives_way = failure.reason == "address missing"
+    yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[remedy], gives_way=gives_way)
 
 
 def drop_own_differences(file: FileDifference, identify: Callable[[str], Identity]) -> FileDifference:

@@ -8,7 +8,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing, tie_units
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.scenes import PROOF, boot, fail_monitor, operate, shut_down, systemd, tell
+from tests.incidents.diagnosis.scenes import PROOF, boot, fail_monitor, operate, shut_down, start_corosync, systemd, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
@@ -153,3 +153,14 @@ def test_a_program_of_another_name_belongs_to_the_unit_whose_job_ends_in_the_nex
     ends = *other, ready, *boot(1000, "Finished prep.service - Site preparation.")
     told = tell(tmp_path, *STARTING, *operate(1010, "start", "error", NO_FILE), *ends)
     assert name_units(told, "cause") == {"prep.service"}
+
+
+def test_an_address_that_a_late_unit_provides_is_no_wrong_line_although_the_peer_has_another(tmp_path):
+    files = {"n1/etc/widgetd.conf": "bind 198.51.100.6\n", "n2/etc/widgetd.conf": "bind 198.51.100.7\n"}
+    on_peer = [*start_corosync(50, "n1", "198.51.100.6"), *operate(100, "start", "ok", node="n1")]
+    on_peer += operate(990, "stop", "ok", node="n1")
+    ready = line(1059, "prep[9]: added 198.51.100.7 to eth1")
+    failed = operate(1010, "start", "error", NO_ADDRESS)
+    told = tell(tmp_path, *on_peer, *STARTING, *failed, ready, *BOTH_LATE, files=files)
+    assert name_units(told, "cause")
+    assert not any("widgetd.conf" in text for text in told.said("cause"))
