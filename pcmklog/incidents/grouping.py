@@ -24,6 +24,7 @@ from pcmklog.incidents.outage_owners import (
     add_timeout_outages,
     assign_outages,
     map_stranded,
+    select_by_standby,
     select_shut_down,
 )
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
@@ -136,7 +137,7 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     history = history._replace(
         timeouts=map_timeout_outages(store, outages),
         colocation_stops=map_colocation_stops(store, outages),
-        stranded=map_stranded(store, history.shut_down),
+        stranded=map_stranded(store, [*history.shut_down, *select_by_standby(store, outages)]),
     )
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)

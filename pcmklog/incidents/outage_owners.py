@@ -13,6 +13,7 @@ from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.nodes.away import list_nodes_away
+from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
@@ -238,7 +239,7 @@ class _Assignment:
                 )
 
     def claim_stranded(self, stranded: Mapping[Outage, Collection[str]]) -> Claims:
-        """Claim the outages of a shutdown for the latest fault of a node that should have taken over."""
+        """Claim the outages of a shutdown or standby for the latest fault of a node that should have taken over."""
         faults = [(fault, place) for fault, place in reversed(self._faults) if fault.severity in GRAVE]
         for row, nodes in stranded.items():
             for fault, place in faults:
@@ -274,13 +275,19 @@ def select_shut_down(store: Store, outages: Sequence[Outage]) -> list[Outage]:
     ]
 
 
-def map_stranded(store: Store, shut_down: Sequence[Outage]) -> dict[Outage, set[str]]:
-    """Return the outages of a shutdown during which all other nodes were out of service, each with those nodes.
+def select_by_standby(store: Store, outages: Sequence[Outage]) -> list[Outage]:
+    """Return the outages that began with a clean stop on a node in standby mode."""
+    stopped = (row for row in outages if row.cause == "stopped" and not (row.is_partial or row.is_removed))
+    return [row for row in stopped if get_value_at(group_intervals(store, "standby")[row.source], row.began) == "yes"]
+
+
+def map_stranded(store: Store, evicted: Sequence[Outage]) -> dict[Outage, set[str]]:
+    """Return the outages of a shutdown or standby while all other nodes were out of service, each with those nodes.
 
     An outage that never ended is left out, because somebody may have shut down the whole cluster for good.
     """
     stranded = {}
-    for row in (row for row in shut_down if row.ended is not None and row.reason not in MOVES):
+    for row in (row for row in evicted if row.ended is not None and row.reason not in MOVES):
         at = coalesce(row.stopped, row.began)
         others = map_last_states(store).keys() - {row.source}
         away = {away.node for away in list_nodes_away(store, at)}

@@ -17,25 +17,39 @@ CIB = """<cib epoch="5" num_updates="0" admin_epoch="0" validate-with="pacemaker
 <resources><primitive id="vip" class="ocf" provider="site" type="widget"/></resources><constraints/>
 </configuration></cib>
 """
+REFUSAL = [
+    COROSYNC_START[0],
+    (0.1, "[MAIN  ] parse error in config: No multicast port specified"),
+    (0.2, "[MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445."),
+]
 
 
 def stop_node(at, node):
     return [*pacemaker_stop(at, node), *corosync(at + 1, COROSYNC_STOP[1:], node)]
 
 
+def calculate(at, number):
+    inputs = f"/var/lib/pacemaker/pengine/pe-input-{number}.bz2"
+    return daemon(at, "schedulerd", f"Calculated transition {number}, saving inputs in {inputs}")
+
+
 def test_the_outage_of_a_reboot_belongs_to_the_failed_start_of_the_other_node(tmp_path):
-    refusal = [
-        COROSYNC_START[0],
-        (0.1, "[MAIN  ] parse error in config: No multicast port specified"),
-        (0.2, "[MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445."),
-    ]
     logs = [*healthy(), started(30, "node1"), *stop_node(60, "node2"), *ring(62, "node1", "d", ["node1"])]
-    logs += corosync(120, refusal, "node2", pid=41)
+    logs += corosync(120, REFUSAL, "node2", pid=41)
     logs += [*stop_node(600, "node1"), started(600.2, "node1", "stop")]
     logs += [*corosync(700, [*COROSYNC_START, (0.5, PRIMARY)], "node1", pid=42), *ring(700.4, "node1", "f", ["node1"])]
     logs += [*pacemaker_start(702), started(730, "node1")]
     [incident] = examine([bundle(tmp_path, files(logs, TWO_NODES))]).incidents
     assert [(outage.resource, round(outage.seconds)) for outage in incident.outages] == [("vip", 130)]
+
+
+def test_the_outage_of_a_standby_belongs_to_the_failed_start_of_the_other_node(tmp_path):
+    logs = [*healthy(), started(30, "node1"), *stop_node(60, "node2"), *ring(62, "node1", "d", ["node1"])]
+    logs += corosync(120, REFUSAL, "node2", pid=41)
+    logs += [daemon(600, "schedulerd", "node1 is in standby mode", level="info"), calculate(600.1, 8)]
+    logs += [started(600.2, "node1", "stop"), calculate(612, 9), started(613, "node1")]
+    [incident] = examine([bundle(tmp_path, files(logs, TWO_NODES))]).incidents
+    assert [(outage.resource, round(outage.seconds)) for outage in incident.outages] == [("vip", 13)]
 
 
 @pytest.mark.parametrize(("result", "shortest"), [("error | rc=1", 1), ("not running | rc=7", 21)])
