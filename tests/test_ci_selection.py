@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from tests.support.ci_selection import REQUIRED, SELECTION_FILE
+from tests.support.ci_selection import REQUIRED, SELECTION_FILE, drop_parameters
 from tests.support.paths import ROOT
 
 CASES = """
@@ -77,4 +77,4 @@ def test_a_run_fails_if_its_workers_exceed_the_limit(tmp_path):
 def test_the_required_tests_exist(beginning):
     path, _, function = beginning.partition("::")
     assert (ROOT / path).exists()
-    assert not function or f"def {function}" in (ROOT / path).read_text("utf-8")
+    assert not function or f"def {drop_parameters(function)}" in (ROOT / path).read_text("utf-8")

@@ -23,7 +23,7 @@ from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import listing, version_key
 
-KNOWN = {"pacemaker": (3, 0), "corosync": (3, 2)}
+KNOWN = {"pacemaker": (3, 0), "corosync": (3, 1)}
 NAMES = {"pacemaker": "Pacemaker", "corosync": "Corosync"}
 
 
