@@ -8,7 +8,16 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing, tie_units
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.scenes import PROOF, boot, fail_monitor, operate, shut_down, start_corosync, systemd, tell
+from tests.incidents.diagnosis.scenes import (
+    PROOF,
+    boot,
+    fail_monitor,
+    operate,
+    shut_down,
+    start_corosync,
+    systemd,
+    tell,
+)
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
