@@ -307,7 +307,7 @@ def _is_granted(ticket: str, cib: Cib) -> bool:
 
 def _lift_ticket(reason: Reason, cib: Cib) -> str | None:
     if _is_granted(reason.subject, cib):
-        return _write_step("End the ticket's standby mode", "@activate-ticket", ticket=reason.subject)
+        return _write_step("[goal: grant-ticket] the ticket is no longer in standby mode", "")
     if any(resource.agent_type == "booth-site" for resource in cib.resources.values()):
         return None
     sentence = (

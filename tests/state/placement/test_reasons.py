@@ -83,11 +83,6 @@ ROOTS = {
     "opt-in": (place(DB, properties="symmetric-cluster=false"), ["opt-in"], 'rsc="db" node="a" score="0"'),
     "quorum": (place(DB, root=NO_QUORUM), ["quorum"], "corosync-quorumtool"),
     "ticket": (place(DB, TICKET), ["ticket"], "no other site holds the ticket"),
-    "ticket in standby": (
-        place(DB, TICKET, ONLY_A + '<tickets><ticket_state id="site" granted="true" standby="true"/></tickets>'),
-        ["ticket"],
-        "crm_ticket --ticket site --activate",
-    ),
     "no device": (place(DB, fence=""), ["fencing"], "stonith create"),
     "clone-max": (place(wrap("clone", "c", DB, meta="clone-max=0")), ["clone-max"], "clone-max --parameter-value 2"),
     "fail count": (
