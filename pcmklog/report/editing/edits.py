@@ -127,7 +127,7 @@ def _pair_children(old: Unit, new: Unit) -> dict[str, Unit]:
     partners: dict[str, Unit] = {}
     for sign in signs:
         taken = {partner.key for partner in partners.values()}
-        free = defaultdict[Hashable, list[Unit]](list)
+        free = defaultdict[tuple[object, Hashable], list[Unit]](list)
         for child in (child for child in reversed(old.children) if child.key not in taken):
             free[type(child.part), sign(child)].append(child)
         for child in (child for child in new.children if child.key not in partners):

@@ -27,6 +27,7 @@ from pcmklog.report.blocks.model import (
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.chart.types import Chart
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
@@ -55,6 +56,7 @@ class Figure(NamedTuple):
     """The chart of an incident, and the keys of the timeline rows to which its marks can refer."""
 
     account: Account
+    chart: Chart
     row_keys: Sequence[str]
 
 
@@ -99,11 +101,12 @@ def _spell_heading(unit: Unit) -> str:
 def _tie_to_incident(section: Unit, account: Account, *, has_chart: bool) -> Unit:
     """Return the section about an incident, with the chart before its timeline."""
     children = []
+    chart = account.incident.get("chart") if has_chart else None
     for child in section.children:
-        if has_chart and account.incident.get("chart") and _spell_heading(child) == headings.TIMELINE:
+        if chart and _spell_heading(child) == headings.TIMELINE:
             # A row without a time only marks a gap between two events.
             rows = [row.key for row in child.walk() if isinstance(row.part, TableRow) and row.part.cells[0]]
-            children.append(Unit(child.key.removesuffix(headings.TIMELINE) + "Chart", Figure(account, rows)))
+            children.append(Unit(child.key.removesuffix(headings.TIMELINE) + "Chart", Figure(account, chart, rows)))
         children.append(child)
     return section._replace(children=children, incident=account.incident["id"])
 

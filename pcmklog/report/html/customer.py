@@ -41,7 +41,8 @@ def render(report: Report) -> str:
     root = apply_edits(build_units(report), edits)
     shown = {unit.key for unit in root.walk()}
     removed = {edit["key"] for edit in edits if edit["action"] == "remove"}
-    charts, marks = {}, {}
+    charts = {}
+    marks: dict[str, int] = {}
     for unit in root.walk():
         if isinstance(unit.part, Figure):
             charts[unit.key], numbers = format_final_chart(unit.key, unit.part, shown, removed)

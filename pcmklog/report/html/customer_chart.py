@@ -85,7 +85,7 @@ def _draw(key: str, figure: Figure, account: Account) -> Element:
     numbered = zip(number_events(events), events, strict=True)
     rows = {str(number): keys.get(_identify(event), "") for number, event in numbered}
     reader = _TreeReader()
-    reader.feed(render_chart(account.writer, account.incident["chart"], events, key=""))
+    reader.feed(render_chart(account.writer, account.incident["chart"] or figure.chart, events, key=""))
     chart = reader.builder.close()
     _adapt(chart, key, rows, "")
     return chart
