@@ -324,8 +324,8 @@ def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
     text = read("trio9102", 15, view="text")
     assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
     assert "Impact: Resource groups books and shop went down at about 13:38:38" in text
-    assert "13:38:38 kyiv books went down" in text
-    assert "13:38:39 lima shop went down" in text
+    assert "13:38:38 kyiv Service books went down" in text
+    assert "13:38:39 lima Service shop went down" in text
     assert "doha, kyiv and lima have #health-backup=yellow" in text
     assert "node-health-strategy" in cut_answer(read("trio9102", 15), "Cause")
 

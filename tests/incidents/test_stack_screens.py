@@ -70,7 +70,7 @@ def test_a_main_fact_is_on_the_screen(name, fact):
 @pytest.mark.parametrize("daemon", CHILDREN_117)
 def test_each_kill_of_a_series_is_in_the_timeline(daemon):
     text = fold(render(report_of("plugin-v0-child-killed"), "text"))
-    assert re.search(rf"node2 {daemon} \(PID \d+\) was killed", text)
+    assert re.search(rf"node2 Daemon {daemon} \(PID \d+\) was killed", text)
 
 
 def test_the_last_lines_of_a_killed_daemon_are_not_those_of_its_successor():

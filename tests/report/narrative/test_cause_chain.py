@@ -36,8 +36,8 @@ def test_the_title_names_the_firewall_and_not_the_gateway_that_it_made_unreachab
 
 
 def test_an_edit_that_no_error_names_is_not_part_of_the_account():
-    report = read_lab_case("service_failure/status_page_closed")
-    assert "status.conf" not in read_narrative(report, "cause_sentences") + read_narrative(report, "title")
+    report = read_lab_case("network/firewall_blocks_corosync")
+    assert "nftables" not in read_narrative(report, "cause_sentences") + read_narrative(report, "title")
 
 
 def test_without_a_proven_cause_the_part_is_the_record_and_predicts_nothing():
