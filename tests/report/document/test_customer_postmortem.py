@@ -91,8 +91,8 @@ def test_a_step_that_runs_pcmklog_is_left_out():
 @pytest.mark.parametrize(
     ("sample", "event"),
     [
-        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "| cache-c | User ops ran sh -c"),
-        ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 | lb-3 |"),
+        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "cache-b | User ops ran sh -c"),
+        ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 | lb-3, lb-2, lb-1 |"),
         ("procedures/renamed-while-running.tar.xz", "pcs cluster cib-push"),
     ],
 )
