@@ -117,8 +117,8 @@ def test_the_cluster_user_gets_the_id_of_its_files(read):
 
 
 def test_corosync_is_restarted_to_read_its_reverted_file(read):
-    copy = "scp -p /etc/corosync/corosync.conf prd7a:/etc/corosync/corosync.conf"
-    assert "systemctl restart corosync pacemaker" in read("pair622", 2).partition(copy)[2]
+    revert = "'s|sha384|sha256|' /etc/corosync/corosync.conf"
+    assert "systemctl restart corosync pacemaker" in read("pair622", 2).partition(revert)[2]
 
 
 def test_a_replaced_unit_explains_the_wrong_order_of_a_shutdown(read):

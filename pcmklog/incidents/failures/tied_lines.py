@@ -41,7 +41,6 @@ KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
 ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
-PASSED_ON = {"executor": "DBus request for ", "fencer": FAILED_LAUNCH}
 FATAL = re.compile(r"(?i)\W?(?:fatal|panic)\b")
 RECORD_START = re.compile(r"\[?\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d[\d.,]*[]|]? ")
 VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
@@ -168,8 +167,11 @@ def _split_output(line: LogLine) -> list[LogLine]:
 
 def _passes_on_reason(line: LogLine) -> bool:
     """Return whether the executor says why systemd refused a request, or the fencer why it could not run an agent."""
-    beginning = PASSED_ON.get(daemons.get_role(line.program))
-    return beginning is not None and line.message.startswith(beginning) and classify_reason(line.message) is not None
+    role = daemons.get_role(line.program)
+    if role == "fencer":  # "No such file" may mean the agent or its interpreter, so this error has no class
+        return line.message.startswith(FAILED_LAUNCH)
+    is_refusal = role == "executor" and line.message.startswith("DBus request for ")
+    return is_refusal and classify_reason(line.message) is not None
 
 
 def _read_range(store: Store, subject: Subject) -> list[LogLine]:
