@@ -119,22 +119,24 @@ def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
         if not (standby := next((one for one in recent if one.value == "yes"), None)):
             return None
         trigger, event = "standby", standby.proof
-    # A node that was still up when the service came back was not shut down together with this one.
-    together_until = min(at + FOLLOWING_S, coalesce(rows[0].ended, inf))
-    spares = [*_list_spares(store, node, at, together_until)]
+    spares = [*_list_spares(store, node, at, coalesce(rows[0].ended, inf))]
     # Without its log a Pacemaker only seems to be missing; the DC would have known of it.
     if get_value_at(group_intervals(store, "dc")[node], at) != node:
         spares = [spare for spare in spares if spare.obstacle not in FORGOTTEN]
     return Stranding(tuple(rows), trigger, event, tuple(spares))
 
 
-def _list_spares(store: Store, source: str, at: float, together_until: float) -> Iterator[Spare]:
-    """Yield the other nodes that were up at a time, and did not begin to shut down by `together_until`."""
+def _list_spares(store: Store, source: str, at: float, back: float) -> Iterator[Spare]:
+    """Yield the other nodes that were up at a time, and were not shut down together with this one."""
     for node in (row.name for row in store.table("node") if row.name != source and row.has_logs):
         corosync, pacemaker = (find_last_run(store, node, role, at) for role in (MESSAGING, MCP))
         pacemaker = pacemaker or find_last_run(store, node, "controller", at)  # pacemakerd logs little
         corosync = corosync or pacemaker
         absence = find_absence(store, node, at)
+        together_until = at + FOLLOWING_S
+        if get_value_at(group_intervals(store, "standby")[node], at) == "yes":
+            # If the node was still up when the service came back, then its standby mode had kept the service down.
+            together_until = min(together_until, back)
         if absence and at < coalesce(absence.rejoined, inf) and not (corosync and _began_after(corosync, absence.left)):
             if absence.booted is not None and absence.booted <= at - SAME_SHUTDOWN_S:
                 yield Spare(node, "no corosync")
