@@ -22,10 +22,10 @@ from pcmklog.incidents.failures.reasons import list_reason_names
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
-from pcmklog.incidents.grouping import find_incidents, renumber_findings
+from pcmklog.incidents.grouping.incidents import find_incidents, renumber_findings
+from pcmklog.incidents.grouping.order import order_by_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
-from pcmklog.incidents.leading import order_by_impact
 from pcmklog.incidents.storm import is_storm
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates

@@ -127,13 +127,13 @@ _STEP = Keys(
 
 FORMS: dict[str, Form] = {
     "cli/fleet/sections.toml": Keys(section=Keys("id title text question")),
-    "incidents/diagnosis/catalogue/*": Names(
+    "incidents/causes/catalogue/*": Names(
         CheckedByLoader(**{"if": WORDS, "else": WORDS, "case": Names(WORDS)}),
         **dict.fromkeys(("grounds", "parts", "mechanisms", "suspicions", "unit-settings"), WORDS),
     ),
-    "incidents/diagnosis/release_symptoms.toml": Keys(symptom=RECORD, test=WORDS),
-    "incidents/diagnosis/starters.toml": Names(Keys("command files word file cause candidate step")),
-    "incidents/diagnosis/suspects/ordering/lacks.toml": Names(CheckedByLoader(wait=WORDS)),
+    "incidents/causes/release_symptoms.toml": Keys(symptom=RECORD, test=WORDS),
+    "incidents/causes/starters.toml": Names(Keys("command files word file cause candidate step")),
+    "incidents/causes/suspects/ordering/lacks.toml": Names(CheckedByLoader(wait=WORDS)),
     "incidents/failures/footprints.toml": Keys(
         "limits firewalls",
         agent=WORDS,
@@ -159,12 +159,12 @@ FORMS: dict[str, Form] = {
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes",
         topics=Names(Keys("signs words")),
     ),
-    "incidents/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
+    "incidents/causes/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
     "incidents/sequences/faults.toml": Keys(
         fault=RECORD, missing=Keys("unlogged_starts refused_stop unclean_stop daemon_killed")
     ),
     "incidents/comparisons/changes/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
-    "incidents/finding_roles.toml": Keys(
+    "incidents/findings/roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "
         "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices dated_by_last_line "
         "active_twice wrong_procedures",

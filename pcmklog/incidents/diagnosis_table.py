@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.store import Store
 
 CREATE = """

@@ -6,7 +6,18 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
+from pcmklog.incidents.causes.assessment import Assessment, ReadLine, grade_claims
+from pcmklog.incidents.causes.catalogue import get_entry
+from pcmklog.incidents.causes.first_failure import (
+    find_first_failure,
+    find_second_fault,
+    list_last_repeat,
+    list_main_facts,
+)
+from pcmklog.incidents.causes.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
+from pcmklog.incidents.causes.lessons import describe_risk, find_lesson
+from pcmklog.incidents.causes.open_failures import list_open_failures, list_relapses
+from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, cite
 from pcmklog.incidents.claims.concluded import (
@@ -27,15 +38,9 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
     ServiceDown,
 )
-from pcmklog.incidents.diagnosis.catalogue import get_entry
-from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
-from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
-from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.impact import get_impact, get_time_of_effect
-from pcmklog.incidents.lessons import describe_risk, find_lesson
-from pcmklog.incidents.open_failures import list_open_failures, list_relapses
-from pcmklog.incidents.outage_bounds import bound_by_changes
+from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.impact.outage_bounds import bound_by_changes
+from pcmklog.incidents.wording.impact import get_impact, get_time_of_effect
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
@@ -47,8 +52,8 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.causes.decisions import ToldDecision
     from pcmklog.incidents.comparisons.comparison import Comparison
-    from pcmklog.incidents.decisions import ToldDecision
 
 MAX_RISKS = 3
 EARLIER_S = 1.0  # by which two times differ, if their order is to count

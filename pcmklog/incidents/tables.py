@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from pcmklog.incidents.findings.saved import load_saved_findings
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import Evidence, Finding
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.store import Store

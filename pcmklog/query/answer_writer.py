@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import cast
 
-from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
 from pcmklog.report.blocks.writer import Reader, Writer
 from pcmklog.report.facts import Report

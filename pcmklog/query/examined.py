@@ -12,7 +12,7 @@ from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.ingest.files.excerpts import is_excerpt

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.diagnosis.configuration import list_service_logs
-from pcmklog.incidents.diagnosis.meaning_steps import fill_cause
+from pcmklog.incidents.causes.configuration import list_service_logs
+from pcmklog.incidents.causes.meaning_steps import fill_cause
 from pcmklog.parsers.software.declarations import Declaration, find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
 from pcmklog.parsers.software.meanings import SORTS

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.causes.diagnose import diagnose_incident
 from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
-from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import Finding
 from pcmklog.rules.checks.setup import MissedOrder
 from pcmklog.state.host.boots.unit_jobs import find_phase

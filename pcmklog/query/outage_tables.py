@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.downtime import ServiceOutage, list_incident_outages, list_other_outages
 from pcmklog.report.data.planned import find_stops

@@ -13,7 +13,7 @@ from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.incidents.findings.clusters import Cluster
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
 
 SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
 """Options that do not affect findings; `given` is compared with the saved clock options."""

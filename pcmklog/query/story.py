@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import TypedDict
 
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident

@@ -3,7 +3,7 @@
 import re
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.meaning_steps import SIGNS, fill_cause, write_step
+from pcmklog.incidents.causes.meaning_steps import SIGNS, fill_cause, write_step
 from pcmklog.incidents.failures.agent_lines import (
     find_agent_name,
     guess_software,

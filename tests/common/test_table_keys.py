@@ -13,10 +13,10 @@ import pytest
 from pcmklog.common import packaged
 from pcmklog.common.table_forms import FORMS, find_kind
 from pcmklog.common.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
+from pcmklog.incidents.causes import catalogue
+from pcmklog.incidents.causes.moves import releases
+from pcmklog.incidents.causes.suspects.ordering import lacks
 from pcmklog.incidents.comparisons.changes import subsystems
-from pcmklog.incidents.diagnosis import catalogue
-from pcmklog.incidents.diagnosis.moves import releases
-from pcmklog.incidents.diagnosis.suspects.ordering import lacks
 from pcmklog.incidents.sequences import faults
 from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
@@ -39,9 +39,9 @@ for toml in sorted(PACKAGE.rglob("*.toml")):
     PATHS_BY_KIND[find_kind(relative)].append(relative)
 
 LOADERS = {
-    "incidents/diagnosis/catalogue/*": catalogue._load_tables.__wrapped__,
-    "incidents/diagnosis/release_symptoms.toml": releases._load_symptoms.__wrapped__,
-    "incidents/diagnosis/suspects/ordering/lacks.toml": lacks.load_lacks.__wrapped__,
+    "incidents/causes/catalogue/*": catalogue._load_tables.__wrapped__,
+    "incidents/causes/release_symptoms.toml": releases._load_symptoms.__wrapped__,
+    "incidents/causes/suspects/ordering/lacks.toml": lacks.load_lacks.__wrapped__,
     "incidents/comparisons/changes/subsystems.toml": subsystems.load_subsystems.__wrapped__,
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],

@@ -14,9 +14,9 @@ import pytest
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, build_report, collect_evidence
 from pcmklog.cli.commands.analyze import choose_exit_status
-from pcmklog.incidents.diagnosis import chain
-from pcmklog.incidents.diagnosis.questions import WhyFound
-from pcmklog.incidents.diagnosis.suspects import changes, sources
+from pcmklog.incidents.causes import chain
+from pcmklog.incidents.causes.questions import WhyFound
+from pcmklog.incidents.causes.suspects import changes, sources
 from pcmklog.query import checks
 from pcmklog.query.evidence.text import SIZE, render_evidence
 from pcmklog.query.sequences.answer import ask_sequences
@@ -42,12 +42,12 @@ ADDING_PASSES = [
     "rules.engine.detect.demote_bystanders",
     "rules.engine.detect.demote_planned_work",
     "rules.engine.detect.add_identities",
-    "incidents.diagnosis.diagnose.find_aggravations",
-    "incidents.diagnosis.diagnose.find_known_problems",
-    "incidents.diagnosis.diagnose.describe_log_limits",
+    "incidents.causes.diagnose.find_aggravations",
+    "incidents.causes.diagnose.find_known_problems",
+    "incidents.causes.diagnose.describe_log_limits",
     "incidents.explain.list_orderly_moves",
     "incidents.explain.list_database_claims",
-    "incidents.decisions.select_decisions",
+    "incidents.causes.decisions.select_decisions",
     "query.examined.write_lead_lists",
     "incidents.comparisons.compare.compare_failure",
     "report.data.waterfall.compare_sequences",
@@ -55,7 +55,7 @@ ADDING_PASSES = [
     "report.data.assemble.describe_work",
     "report.data.assemble.describe_other_reactions",
 ]
-PASSES = [*ADDING_PASSES, "incidents.diagnosis.diagnose.order_claims", "incidents.next_step.plan_actions"]
+PASSES = [*ADDING_PASSES, "incidents.causes.diagnose.order_claims", "incidents.steps.next_step.plan_actions"]
 USERS_RULE = '''"""A rule."""
 from pcmklog.rule import rule
 @rule("USR001", "breaks", "error")
@@ -133,7 +133,7 @@ def test_passes_that_only_add_leave_the_cause_and_its_steps(monkeypatch):
 
 
 def test_no_step_is_advised_if_the_gate_fails(monkeypatch):
-    monkeypatch.setattr("pcmklog.incidents.next_step.plan_actions", break_down)
+    monkeypatch.setattr("pcmklog.incidents.steps.next_step.plan_actions", break_down)
     assert check_views(RESTART)["postmortem"]["incidents"][0]["actions"] == []
 
 

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.incidents.grouping import History, group_findings, list_root_causes
+from pcmklog.incidents.grouping.incidents import History, group_findings, list_root_causes
 from pcmklog.incidents.window import Window, narrow_to_window
 from pcmklog.pipeline import examine
 from pcmklog.report.facts import count_by_severity

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.timeouts import Timeout, advise_timeout
+from pcmklog.incidents.causes.timeouts import Timeout, advise_timeout
 from pcmklog.incidents.steps.done import is_supplied
 from pcmklog.incidents.steps.without_cause import is_inquiry
 from pcmklog.model import Finding, Goal

@@ -5,10 +5,10 @@ import subprocess
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.assessment import grade_claims
+from pcmklog.incidents.causes.assessment import grade_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.grouping import group_findings
+from pcmklog.incidents.grouping.incidents import group_findings
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
 from tests.support.findings import NOON, finding

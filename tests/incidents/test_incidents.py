@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.grouping import group_findings, renumber_findings
+from pcmklog.incidents.grouping.incidents import group_findings, renumber_findings
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
 from pcmklog.words import laid_out, listing

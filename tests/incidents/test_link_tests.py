@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.grouping import Incident, order_incidents
+from pcmklog.incidents.grouping.incidents import Incident, order_incidents
 from pcmklog.model import LINK_TEST, Finding
 from tests.support.consistency import require_consistent
 from tests.support.logs import bundle

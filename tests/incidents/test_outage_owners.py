@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.incidents.grouping import History, group_findings
-from pcmklog.incidents.unrelated import FENCING
+from pcmklog.incidents.grouping.incidents import History, group_findings
+from pcmklog.incidents.grouping.unrelated import FENCING
 from pcmklog.rules.engine import causes
 from pcmklog.state.dc_activity import DcActivity
 from pcmklog.state.disruptions import Disruptions, Harm

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze
-from pcmklog.incidents.period import find_period, select_entries
+from pcmklog.incidents.grouping.period import find_period, select_entries
 from pcmklog.report import render
 from pcmklog.report.narrative.entries import MAX_ROWS, limit_rows, spell_prose
 from pcmklog.report.narrative.other_events import _select_fencing_episodes

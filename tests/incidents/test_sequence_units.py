@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from pcmklog.analyze import examine
-from pcmklog.incidents.diagnosis.suspects.ordering.boot_races import find_late_units
+from pcmklog.incidents.causes.suspects.ordering.boot_races import find_late_units
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.sequences.unit_ranking import find_victim
 from pcmklog.incidents.sequences.units import SequenceFailure, select_units

@@ -1,9 +1,9 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
-from pcmklog.incidents.grouping import group_findings
+from pcmklog.incidents.grouping.incidents import group_findings
 from pcmklog.incidents.incident_report import arrange_claims
-from pcmklog.incidents.next_step import add_actions
-from pcmklog.incidents.verdict import date_sentence, write_verdict
+from pcmklog.incidents.steps.next_step import add_actions
+from pcmklog.incidents.wording.verdict import date_sentence, write_verdict
 from pcmklog.model import AdviceStep
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.data.verdict import complete_verdict

@@ -6,7 +6,7 @@ from datetime import datetime
 import pytest
 
 from pcmklog.analyze import build_report
-from pcmklog.incidents.period import select_entries
+from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.pipeline import examine, explain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours

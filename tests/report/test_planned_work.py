@@ -6,7 +6,7 @@ import tarfile
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.work_sentences import name_work
+from pcmklog.incidents.wording.planned_work import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
 from pcmklog.report.blocks.writer import Writer

@@ -9,9 +9,9 @@ from markdown_it import MarkdownIt
 
 from pcmklog import pipeline
 from pcmklog.analyze import build_report
+from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import Found, NothingStandsOut
-from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.pipeline import examine
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render

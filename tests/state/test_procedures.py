@@ -4,8 +4,8 @@ from math import inf
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.missteps import leads_to
-from pcmklog.incidents.work_sentences import name_work
+from pcmklog.incidents.causes.suspects.missteps import leads_to
+from pcmklog.incidents.wording.planned_work import name_work
 from pcmklog.model import Finding
 from pcmklog.pipeline import load_rules
 from pcmklog.rules.engine.planned_work import list_normal_codes

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import examine
-from pcmklog.incidents.diagnosis.plans import FAILED, OK, list_plans
+from pcmklog.incidents.causes.plans import FAILED, OK, list_plans
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.state.resources.operations import Results

@@ -2,7 +2,7 @@
 
 from collections import Counter
 
-from pcmklog.incidents.period import select_entries
+from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.report.narrative.lengths import spell_range
 from pcmklog.timeline.build import read_timeline

@@ -3,9 +3,9 @@
 from dataclasses import replace
 from datetime import datetime
 
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.incident_report import arrange_claims
-from pcmklog.incidents.next_step import add_actions
+from pcmklog.incidents.steps.next_step import add_actions
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.facts import format_location

@@ -20,7 +20,7 @@ def choose(folder, *arguments):
 def test_a_removed_source_shows_in_its_case_and_in_no_other(tmp_path):
     inputs = choose(tmp_path, "--only", "lab/network/token_lowered", "excerpts/")
     tree = copy_working_tree(tmp_path / "tree")
-    sources = tree / "pcmklog/incidents/diagnosis/suspects/sources.py"
+    sources = tree / "pcmklog/incidents/causes/suspects/sources.py"
     sources.write_text(sources.read_text().replace(f"{SOURCE},", ""))
     before, after = record_tree(ROOT, inputs, tmp_path), record_tree(tree, inputs, tmp_path)
     groups = group_differences(list_differences(inputs, before, after))

@@ -13,13 +13,13 @@ from pcmklog.__main__ import GC_THRESHOLD
 from pcmklog.analyze import collect_evidence
 from pcmklog.cli.app import FAILED
 from pcmklog.cli.commands.analyze import choose_exit_status
+from pcmklog.incidents.causes.catalogue import Remedy, load_catalogue
+from pcmklog.incidents.causes.chain import MOVES
+from pcmklog.incidents.causes.suspects import sources
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands
-from pcmklog.incidents.diagnosis.catalogue import Remedy, load_catalogue
-from pcmklog.incidents.diagnosis.chain import MOVES
-from pcmklog.incidents.diagnosis.suspects import sources
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.trace import Recorder
+from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.query import checks
 from pcmklog.query.evidence.text import SIZE, render_evidence
 from pcmklog.query.examined import Examined

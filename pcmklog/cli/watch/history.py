@@ -22,7 +22,7 @@ from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
 
 FORMAT = "pcmklog.watch/1"
-NEAR_S = 30.0  # seconds between findings of the same nodes that are one incident, as `incidents/grouping.py` has it
+NEAR_S = 30.0  # seconds between findings of the same nodes that are one incident, as in `incidents/grouping/`
 SAME_TIME_S = 2.0  # seconds by which the time of one finding may differ between analyses
 UPDATE_AFTER_S = 300.0  # seconds after which an error in a known incident is worth a word
 ERROR = SEVERITIES.index("error")

@@ -1,6 +1,6 @@
 """The claims that an incident is made of: values with a basis and evidence.
 
-`incidents/sentences.py` words those of `observed.py`, and `incidents/conclusions.py` those of `concluded.py`.
+`wording/claims.py` words those of `observed.py`, and `wording/conclusions.py` those of `concluded.py`.
 """
 
 from pcmklog.incidents.claims.concluded import Conclusion

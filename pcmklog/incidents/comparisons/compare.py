@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.incidents.causes.grades import is_meaning_of_line, is_symptom
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates
@@ -16,8 +17,7 @@ from pcmklog.incidents.comparisons.runs import compare_runs, select_starting_uni
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
-from pcmklog.incidents.grades import is_meaning_of_line, is_symptom
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

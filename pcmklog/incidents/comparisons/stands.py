@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from pcmklog.incidents.causes.decisions import is_fallback
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.configuration import RESOURCES, list_cib_parts, list_file_parts
@@ -17,7 +18,6 @@ from pcmklog.incidents.comparisons.lead import (
     rank_leads,
 )
 from pcmklog.incidents.comparisons.objects import PATH
-from pcmklog.incidents.decisions import is_fallback
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.model import Finding, Line

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.comparisons import lead as leads
-from pcmklog.incidents.decision_sentences import describe_settings
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.decisions import describe_settings
 from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity

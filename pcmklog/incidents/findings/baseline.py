@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.common.decoding import read_text_file
 from pcmklog.common.table_keys import warn_of_unknown_keys
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import Finding, PcmklogError
 
 KEYS = {"code": str, "node": str, "reason": str, "until": date}

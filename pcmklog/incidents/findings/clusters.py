@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.incidents.grouping import Incident, assign_ids, find_incidents, order_incidents, replace_ids
+from pcmklog.incidents.grouping.incidents import Incident, assign_ids, find_incidents, order_incidents, replace_ids
 from pcmklog.ingest.identity.cluster_stores import map_event_ids
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes

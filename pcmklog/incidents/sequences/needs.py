@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.incidents.causes.catalogue import get_entry
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
-from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.state.host.boots.sequence_steps import TASKS
 from pcmklog.state.sequences.record import SequenceRecord

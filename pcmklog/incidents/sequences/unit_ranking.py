@@ -10,12 +10,12 @@ from functools import cached_property
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.moves.statements import find_lines
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
-from pcmklog.incidents.diagnosis.suspects.ordering.attempts import list_failed_beginnings
-from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing, list_lacks, list_used_things, load_lacks
-from pcmklog.incidents.diagnosis.suspects.ordering.victims import FIRST_USE_S, Victim, describe_link, describe_victim
+from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.moves.statements import find_lines
+from pcmklog.incidents.causes.questions import SLACK_S, Case, WhyFailed
+from pcmklog.incidents.causes.suspects.ordering.attempts import list_failed_beginnings
+from pcmklog.incidents.causes.suspects.ordering.lacks import UsedThing, list_lacks, list_used_things, load_lacks
+from pcmklog.incidents.causes.suspects.ordering.victims import FIRST_USE_S, Victim, describe_link, describe_victim
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.subjects import describe_subject, find_beginning, is_operation
 from pcmklog.incidents.failures.successes import list_operation_successes

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.incidents.causes.suspects.owners.units import is_foreign
 from pcmklog.incidents.claims.concluded import UnitOutOfOrder, UnitStartedLate
-from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.needs import NeededUnit, list_needs
 from pcmklog.incidents.sequences.unit_ranking import UnitRanking, find_victim

@@ -3,11 +3,11 @@
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
+from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.causes.grades import is_root_cause
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.diagnosis.catalogue import get_step
-from pcmklog.incidents.downtime import is_lasting
-from pcmklog.incidents.end_states import has_left_service
-from pcmklog.incidents.grades import is_root_cause
+from pcmklog.incidents.impact.downtime import is_lasting
+from pcmklog.incidents.impact.end_states import has_left_service
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     has_goal,

@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from math import inf
 
-from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.causes.citations import read_typed_commands
 from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance

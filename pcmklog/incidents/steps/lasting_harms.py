@@ -5,15 +5,15 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.causes.main_cause import has_several_harms
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import ServiceEndState
-from pcmklog.incidents.diagnosis.catalogue import get_step
-from pcmklog.incidents.downtime import is_lasting
-from pcmklog.incidents.finding_roles import load_finding_roles
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.main_cause import has_several_harms
-from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.steps.done import has_booted
+from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL

@@ -5,15 +5,15 @@ from dataclasses import dataclass, field, replace
 from math import inf, nextafter
 from typing import TYPE_CHECKING
 
+from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, get_step
+from pcmklog.incidents.causes.citations import read_typed_commands
+from pcmklog.incidents.causes.log_limits import SYSTEM_LOG
+from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step
-from pcmklog.incidents.diagnosis.citations import read_typed_commands
-from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
-from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
+from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     is_being_reset,

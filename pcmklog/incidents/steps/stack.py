@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.incidents.diagnosis.catalogue import get_step
-from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import has_goal, list_started, render_step
 from pcmklog.model import GRAVE, AdviceStep, Finding

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.causes.configuration import list_service_logs
+from pcmklog.incidents.causes.log_limits import SYSTEM_LOG, has_service_log
+from pcmklog.incidents.causes.ruled_out import has_system_log
 from pcmklog.incidents.comparisons.last_lines import read_failed_run
-from pcmklog.incidents.diagnosis.catalogue import get_step
-from pcmklog.incidents.diagnosis.configuration import list_service_logs
-from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
-from pcmklog.incidents.diagnosis.ruled_out import has_system_log
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.steps.action import drop_searches, is_plain_start, list_reading_commands, only_runs, render_step
 from pcmklog.ingest.files.excerpts import is_excerpt

@@ -21,7 +21,7 @@ from pcmklog.timeline.selection import FoldedEntry, fold_repeats, is_about, sele
 from pcmklog.words import Zone
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
 
 
 class Chronicle(NamedTuple):

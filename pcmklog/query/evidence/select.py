@@ -8,17 +8,17 @@ from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents.causes.citations import read_typed_commands
+from pcmklog.incidents.causes.kept import hash_context
+from pcmklog.incidents.causes.questions import REACTION_S
 from pcmklog.incidents.comparisons.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.wording import describe_limit
-from pcmklog.incidents.diagnosis.citations import read_typed_commands
-from pcmklog.incidents.diagnosis.kept import hash_context
-from pcmklog.incidents.diagnosis.questions import REACTION_S
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.kept_results import load_or_compute
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined

@@ -8,7 +8,7 @@ from collections import deque
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.incidents.period import select_entries
+from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.model import Evidence, Finding
 from pcmklog.parsers.daemons import get_family

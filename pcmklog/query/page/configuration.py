@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.query.page.files import make_document

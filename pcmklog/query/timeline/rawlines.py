@@ -22,7 +22,7 @@ from pcmklog.timeline import Wanted
 from pcmklog.words import Zone, local
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
     from pcmklog.report.privacy.redactor import Redactor
 
 __all__ = ["CHUNKS_PER_SLICE", "RawLine", "find_first_and_last", "read_raw_lines", "render", "select_lines"]

@@ -16,7 +16,7 @@ from pcmklog.store import Store
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
 
 # What one node saw of the cluster, and what was asked of each, at two moments.
 STATES = """

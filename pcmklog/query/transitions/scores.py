@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 from pcmklog.database import atomic_write
-from pcmklog.incidents.diagnosis.plans import Score
+from pcmklog.incidents.causes.plans import Score
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"

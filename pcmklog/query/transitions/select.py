@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.causes.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import date_incident
 from pcmklog.query.timeline import time_parser, zone_hint
@@ -14,7 +14,7 @@ from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
 
 __all__ = ["NOTHING", "Plan", "Step", "filter_by_incident", "find_transitions", "match_transitions"]
 

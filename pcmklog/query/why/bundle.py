@@ -31,7 +31,7 @@ from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping import Incident
+    from pcmklog.incidents.grouping.incidents import Incident
 
 MAX_FINDINGS = 6
 MAX_TRIED = 8  # CIBs, where the newest are damaged or lack the name

@@ -6,7 +6,7 @@ from math import inf
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
-from pcmklog.incidents.grouping import Incident, find_incidents
+from pcmklog.incidents.grouping.incidents import Incident, find_incidents
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.incidents.decision_sentences import describe_decision
-from pcmklog.incidents.decisions import select_decisions
+from pcmklog.incidents.causes.decisions import select_decisions
+from pcmklog.incidents.wording.decisions import describe_decision
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.select import Plan, find_transitions

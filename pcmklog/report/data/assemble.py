@@ -12,12 +12,12 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.findings.line_answers import answer_lines
+from pcmklog.incidents.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.line_answers import answer_lines
-from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.storm import select_abridged_findings
-from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
+from pcmklog.incidents.wording.verdict import write_verdict
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.excerpts import is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.verdict import Verdict, write_verdict
+from pcmklog.incidents.wording.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.advice import keep_first_steps
 from pcmklog.report.data.chart import list_memberships

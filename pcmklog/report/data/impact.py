@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
-from pcmklog.incidents.end_states import sort_end_states
+from pcmklog.incidents.impact.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_claim, describe_end_states
+from pcmklog.incidents.wording.claims import describe_claim, describe_end_states
 from pcmklog.model import Section
 from pcmklog.report.data.services import serialize_outage
 from pcmklog.report.data.waits import build_wait_rows, describe_parts

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import MAX_NODES
+from pcmklog.incidents.wording.outages import MAX_NODES
 from pcmklog.report.narrative.keys.types import Entry, make_entry
 from pcmklog.state.resources.left_down import DownService, Fate
 from pcmklog.words import list_first, natural

@@ -6,9 +6,9 @@ cut long logs, and do not follow the parameters of a resource.
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.causes.configuration import CONFIGURATION_FILE, has_configuration
+from pcmklog.incidents.causes.ruled_out import lacks_logs
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
-from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
-from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.reasons import DENIED
 from pcmklog.incidents.failures.subjects import is_operation

@@ -7,8 +7,8 @@ from typing import NamedTuple
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
+from pcmklog.incidents.wording.outages import describe_outage
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, make_entry

@@ -5,16 +5,16 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.causes.suspects.missteps import list_misstep_remedies
 from pcmklog.incidents.claims.concluded import is_misstep
-from pcmklog.incidents.diagnosis.suspects.missteps import list_misstep_remedies
-from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.impact.downtime import list_down_meanwhile, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.work_sentences import describe_misstep, describe_step, describe_steps
+from pcmklog.incidents.wording.claims import capitalize_clause
+from pcmklog.incidents.wording.planned_work import describe_misstep, describe_step, describe_steps
 from pcmklog.model import Finding, Line
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry

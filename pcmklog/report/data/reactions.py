@@ -13,7 +13,7 @@ def describe_other_reactions(store: Store, reports: Sequence[IncidentReport], wi
     """Return the entries; there are none without a configuration, or without logs of Pacemaker or Corosync."""
     if not (store.has("setting") and (store.has("transition.calculated") or store.has("totem.token_lost"))):
         return []
-    from pcmklog.incidents.decisions import is_unusual, list_other_decisions  # noqa: PLC0415 - not for a paste
+    from pcmklog.incidents.causes.decisions import is_unusual, list_other_decisions  # noqa: PLC0415 - not for a paste
     from pcmklog.report.narrative.keys.reactions import write_decisions  # noqa: PLC0415
     from pcmklog.state.reactions.history import is_aborted_move  # noqa: PLC0415
 

@@ -4,7 +4,7 @@ import textwrap
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
 from pcmklog.report.data.types import VerdictStatus

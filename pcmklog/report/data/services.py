@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.impact.downtime import measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_length
+from pcmklog.incidents.wording.outages import describe_length
 from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
 from pcmklog.state.config.properties import list_maintenance_times

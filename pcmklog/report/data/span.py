@@ -5,7 +5,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt

@@ -4,10 +4,10 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 
 from pcmklog.common.spans import merge_spans
-from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.causes.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.store import Store
 from pcmklog.words import format_iso

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.incidents.verdict import Verdict
+from pcmklog.incidents.wording.verdict import Verdict
 from pcmklog.model import GRAVE, Section
 from pcmklog.report import facts, wording
 from pcmklog.report.data.result import Result, list_leading_traps

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.outage_sentences import SHORTEST_S, format_whole
+from pcmklog.incidents.wording.outages import SHORTEST_S, format_whole
 from pcmklog.model import Evidence, Section
 from pcmklog.state.resources.activities import Wait, WaitKind
 from pcmklog.state.resources.service_outages import MOMENT_S, was_cut_off

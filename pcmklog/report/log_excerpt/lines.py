@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.concluded import KnownProblem
+from pcmklog.incidents.findings.line_answers import LineAnswer
+from pcmklog.incidents.findings.open_lines import OpenLine
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.line_answers import LineAnswer
-from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.ingest.catalog.meanings import describe_kind
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.log_excerpt.numbers import describe_numbers

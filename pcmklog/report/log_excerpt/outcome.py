@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common import packaged
-from pcmklog.incidents.line_answers import NUMBER
-from pcmklog.incidents.open_lines import NEEDED_UNIT, OpenLine
+from pcmklog.incidents.findings.line_answers import NUMBER
+from pcmklog.incidents.findings.open_lines import NEEDED_UNIT, OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.model import GRAVE, Finding, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software

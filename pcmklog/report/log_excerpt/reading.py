@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.agent_lines import is_of_agent
-from pcmklog.incidents.line_answers import ALARMING, LineAnswer
+from pcmklog.incidents.findings.line_answers import ALARMING, LineAnswer
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Event, Line

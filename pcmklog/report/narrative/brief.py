@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.cited_events import is_inferred
+from pcmklog.incidents.causes.grades import is_symptom
+from pcmklog.incidents.causes.main_cause import has_several_harms, name_main_cause
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates, SecondaryMissing
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import is_symptom
-from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.grouping.cited_events import is_inferred
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import word_cause, write_cause

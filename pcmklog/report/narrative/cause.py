@@ -9,12 +9,12 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.causes.grades import ACTS, is_symptom
+from pcmklog.incidents.causes.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.conclusions import describe_mechanism
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import ACTS, is_symptom
-from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.main_cause import has_several_harms, name_cause
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.wording.conclusions import describe_mechanism
+from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.claims import (

@@ -3,12 +3,12 @@
 import re
 from dataclasses import replace
 
+from pcmklog.incidents.causes.catalogue import Wording, expand_entry, fill_phrase, get_entry
+from pcmklog.incidents.causes.grades import ACTS
+from pcmklog.incidents.causes.main_cause import name_cause
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.conclusions import collect_values, describe_mechanism
-from pcmklog.incidents.diagnosis.catalogue import Wording, expand_entry, fill_phrase, get_entry
-from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.main_cause import name_cause
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.conclusions import collect_values, describe_mechanism
 from pcmklog.model import Evidence
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.report.narrative import findings

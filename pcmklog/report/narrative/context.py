@@ -5,16 +5,16 @@ from functools import cached_property
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.cited_events import cite_finding
+from pcmklog.incidents.causes.grades import is_symptom, reports_reason
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import is_symptom, reports_reason
-from pcmklog.incidents.impact import NOT_DONE, find_failed_refencings, get_time_of_effect
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.grouping.cited_events import cite_finding
+from pcmklog.incidents.grouping.period import select_entries
+from pcmklog.incidents.grouping.shown_events import ShownEvents, list_shown_events
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import carries
-from pcmklog.incidents.period import select_entries
-from pcmklog.incidents.shown_events import ShownEvents, list_shown_events
+from pcmklog.incidents.wording.impact import NOT_DONE, find_failed_refencings, get_time_of_effect
+from pcmklog.incidents.wording.outages import carries
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste, is_short_copy
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.types import Violation

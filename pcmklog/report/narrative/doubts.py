@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.conclusions import describe_grounds
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.conclusions import describe_grounds
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import word_claim, word_link, word_unit

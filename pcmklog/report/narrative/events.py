@@ -5,14 +5,14 @@ from datetime import datetime
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
+from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
-from pcmklog.incidents.concern import Concern
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.period import find_period, find_places
-from pcmklog.incidents.shown_events import ShownEntry
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, CitedEvent, is_inferred
+from pcmklog.incidents.grouping.concern import Concern
+from pcmklog.incidents.grouping.period import find_period, find_places
+from pcmklog.incidents.grouping.shown_events import ShownEntry
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_entry

@@ -5,10 +5,10 @@ from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding, is_inferred
+from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, cite_finding, is_inferred
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording

@@ -6,10 +6,10 @@ from math import inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
-from pcmklog.incidents.end_states import sort_end_states
-from pcmklog.incidents.finding_roles import load_finding_roles
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.impact.end_states import sort_end_states
+from pcmklog.incidents.impact.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative import findings

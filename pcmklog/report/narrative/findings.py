@@ -6,7 +6,7 @@ A finding without such a sentence is worded by its title, so the rules of users 
 from dataclasses import replace
 from typing import Literal
 
-from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
+from pcmklog.incidents.wording.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.model import Finding
 from pcmklog.report.narrative.prose import (
     Value,

@@ -12,9 +12,9 @@ from pcmklog.incidents.claims.observed import (
     SecondaryMissing,
     ServiceDown,
 )
-from pcmklog.incidents.leftovers import lacks_services
-from pcmklog.incidents.outage_sentences import group_alike
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.impact.leftovers import lacks_services
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.outages import group_alike
 from pcmklog.report.data.waits import describe_main_wait
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.context import IncidentContext

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.period import find_places, is_fault
+from pcmklog.incidents.grouping.period import find_places, is_fault
 from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
 from pcmklog.report.narrative.prose import be, compose, list_prose, say

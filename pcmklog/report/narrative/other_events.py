@@ -2,8 +2,8 @@
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.incidents.grouping.period import find_period, find_places
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.window import Window
 from pcmklog.report.narrative.entries import write_report_rows
 from pcmklog.report.narrative.nouns import add_noun

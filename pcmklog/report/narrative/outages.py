@@ -7,8 +7,8 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.outage_sentences import carries, group_alike
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.wording.outages import carries, group_alike
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import cast
 
-from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.types import Place, Prose, Span
 from pcmklog.words import NOBODY, PLACEHOLDER, full_stop, natural

@@ -3,13 +3,13 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.causes.catalogue import get_entry
+from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
-from pcmklog.incidents.diagnosis.catalogue import get_entry
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.impact.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative import unnoticed_errors

@@ -6,14 +6,14 @@ from typing import NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.causes.first_failure import is_restated
+from pcmklog.incidents.causes.grades import is_symptom
+from pcmklog.incidents.causes.headline import explains_headline, has_stayed_out, is_fault_in_move
+from pcmklog.incidents.causes.main_cause import has_several_harms, name_main_cause
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates, ServiceDown
-from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.first_failure import is_restated
-from pcmklog.incidents.grades import is_symptom
-from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
-from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing

@@ -21,7 +21,7 @@ from pcmklog.store import Store, once
 State = Literal[
     "member", "no pacemaker", "broken pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"
 ]
-"""Only findings tell that the Pacemaker of a member is broken; see `incidents/stuck_nodes.py`."""
+"""Only findings tell that the Pacemaker of a member is broken; see `incidents/impact/stuck_nodes.py`."""
 ONLINE = ("online", "standby", "maintenance")
 # These daemons learn of a member from its own daemon; the controller hears of it from Corosync alone.
 GREETINGS = """

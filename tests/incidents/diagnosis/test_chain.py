@@ -5,9 +5,9 @@ import re
 import pytest
 
 from pcmklog.analyze import why
-from pcmklog.incidents.diagnosis import chain
-from pcmklog.incidents.diagnosis.moves.fencing.waits import measure_wait
-from pcmklog.incidents.diagnosis.questions import WhyFenced
+from pcmklog.incidents.causes import chain
+from pcmklog.incidents.causes.moves.fencing.waits import measure_wait
+from pcmklog.incidents.causes.questions import WhyFenced
 from pcmklog.report.text import full_text
 from pcmklog.state.fencing.requests import FencingRow
 from tests.support.diagnosis import BOUND, line, report_of, said, start

@@ -1,11 +1,11 @@
 """A line has one role, and a rare error of the failed program stands out."""
 
-from pcmklog.incidents.assessment import order_claims
+from pcmklog.incidents.causes.assessment import order_claims
+from pcmklog.incidents.causes.suspects.leads import has_own_error
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.comparisons.lead import Lead, NewLine, Relation
-from pcmklog.incidents.diagnosis.suspects.leads import has_own_error
 from pcmklog.model import Line
 from pcmklog.state.host.logs.records import LogLine
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from pcmklog.incidents.assessment import Chains
+from pcmklog.incidents.causes.assessment import Chains
+from pcmklog.incidents.causes.moves import statements
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace
-from pcmklog.incidents.diagnosis.moves import statements
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Finding
 from pcmklog.state.placement.reasons import Reason

@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from pcmklog.incidents.assessment import grade_claims
+from pcmklog.incidents.causes.assessment import grade_claims
+from pcmklog.incidents.causes.catalogue import Remedy, list_patterned, load_catalogue
+from pcmklog.incidents.causes.chain import MOVES
+from pcmklog.incidents.causes.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import HostRecorded, ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import Remedy, list_patterned, load_catalogue
-from pcmklog.incidents.diagnosis.chain import MOVES
-from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.user_causes import GIVEN

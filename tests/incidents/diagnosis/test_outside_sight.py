@@ -63,6 +63,6 @@ def test_an_end_counts_unless_the_cluster_asked_for_it_or_it_was_soon_over(steps
     ],
 )
 def test_a_file_of_the_boot_names_a_thing_only_as_a_whole_word(kind, line, thing):
-    words = re.findall(packaged.table("pcmklog.incidents.diagnosis", "starters.toml")[kind]["word"], line)
+    words = re.findall(packaged.table("pcmklog.incidents.causes", "starters.toml")[kind]["word"], line)
     assert thing in words
     assert thing[:-1] not in words

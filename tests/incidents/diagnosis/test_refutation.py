@@ -3,10 +3,10 @@
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.incidents.causes.collected_state import CHECKS
+from pcmklog.incidents.causes.judge import Verdict
+from pcmklog.incidents.causes.refutation import is_refuted
 from pcmklog.incidents.comparisons.differs import rate_consequence
-from pcmklog.incidents.diagnosis.collected_state import CHECKS
-from pcmklog.incidents.diagnosis.judge import Verdict
-from pcmklog.incidents.diagnosis.refutation import is_refuted
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.rules.known.table import COLLECTED_STATES
 from pcmklog.state.history.changes import ChangeHistory

@@ -9,7 +9,7 @@ from pcmklog import pipeline
 from pcmklog.analyze import analyze
 from pcmklog.cli.fleet.causes import build_tables_and_report
 from pcmklog.cli.watch.analysis import describe_incident
-from pcmklog.incidents.verdict import write_verdict
+from pcmklog.incidents.wording.verdict import write_verdict
 from pcmklog.report import facts, render, use_report_zone
 from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
 from pcmklog.report.data.verdict import complete_verdict

@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, load
-from pcmklog.incidents.grouping import find_incidents
+from pcmklog.incidents.grouping.incidents import find_incidents
 from pcmklog.model import Finding
 from pcmklog.rule import rules
 from pcmklog.rules.engine import causes
@@ -232,7 +232,7 @@ def test_only_rules_and_the_graph_of_causes_name_a_code(code):
         path.relative_to(ROOT / "pcmklog") for path in sources(ROOT / "pcmklog") if code in path.read_text("utf-8")
     }
     is_of_rule = re.compile(r"rules/\w+/[a-z]{3}\d{3}_\w+\.(py|toml)").fullmatch
-    tables = {"rules/engine/causes.toml", "incidents/finding_roles.toml"}  # the second lists mere consequences
+    tables = {"rules/engine/causes.toml", "incidents/findings/roles.toml"}  # the second lists mere consequences
     assert {str(path) for path in naming if not is_of_rule(str(path))} <= tables
 
 

@@ -1,6 +1,6 @@
 """Findings are linked by identity before time, and one cause makes one incident."""
 
-from pcmklog.incidents.grouping import group_findings
+from pcmklog.incidents.grouping.incidents import group_findings
 from pcmklog.incidents.steps.choice import choose_most_urgent
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes

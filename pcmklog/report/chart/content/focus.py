@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.impact import get_time_of_effect
+from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.downtimes import IncidentDowntimes, is_outage_entry
 from pcmklog.report.chart.content.fencing import is_fencing_result

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
 from pcmklog.incidents.claims.observed import ServiceEndState
-from pcmklog.incidents.end_states import find_final_places
+from pcmklog.incidents.impact.end_states import find_final_places
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.downtime import (
     Occasion,

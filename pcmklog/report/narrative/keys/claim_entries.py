@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, RuledOut, date_statement
 from pcmklog.incidents.claims.observed import CommandRun, Found, ProgramLogged
-from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import state_finding
+from pcmklog.incidents.wording.claims import state_finding
 from pcmklog.model import SEVERITIES, Evidence
 from pcmklog.report import wording
 from pcmklog.report.narrative.claims import word_claim

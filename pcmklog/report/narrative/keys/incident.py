@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from pcmklog.database.internal_errors import contain_errors
-from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.conclusions import describe_grounds, describe_reactions
+from pcmklog.incidents.grouping.cited_events import cite_finding
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.wording.claims import describe_claim
+from pcmklog.incidents.wording.conclusions import describe_grounds, describe_reactions
 from pcmklog.report import wording
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.narrative.claims import word_mechanism

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.downtime import is_lasting, measure_downtime
+from pcmklog.incidents.impact.downtime import is_lasting, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.report.narrative.keys.tables import select_urgent

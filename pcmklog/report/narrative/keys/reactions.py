@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Iterable, Iterator
 
-from pcmklog.incidents.decision_sentences import describe_decision
-from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_rare, is_unusual, weigh_decision
+from pcmklog.incidents.causes.decisions import ToldDecision, identify_setting, is_rare, is_unusual, weigh_decision
+from pcmklog.incidents.wording.decisions import describe_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.narrative.keys.types import DecidingSetting, Entry, make_entry
 from pcmklog.state.reactions.model import Constraint, Decision, Origin, Setting

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves import commands
+from pcmklog.incidents.causes.moves import commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.resources.tables import Run
 from tests.incidents.diagnosis.scenes import (

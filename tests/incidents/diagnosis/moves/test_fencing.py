@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.fencing.sides import Side, select_race
+from pcmklog.incidents.causes.moves.fencing.sides import Side, select_race
 from tests.incidents.diagnosis.scenes import (
     ask_for_fencing,
     form_ring,

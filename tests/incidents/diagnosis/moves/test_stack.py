@@ -4,8 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.votes import explain_missing_vote
-from pcmklog.incidents.diagnosis.suspects.reboots import find_new_address
+from pcmklog.incidents.causes.moves.votes import explain_missing_vote
+from pcmklog.incidents.causes.suspects.reboots import find_new_address
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.catalogue import get_step
-from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_pair, advise_removal, advise_setting
+from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.causes.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_advice
 from pcmklog.state.config.corosync import read_corosync_configs

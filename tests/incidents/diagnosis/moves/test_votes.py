@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.votes import blame_pair, explain_votes
+from pcmklog.incidents.causes.moves.votes import blame_pair, explain_votes
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.config.corosync import CorosyncConfig
 from pcmklog.state.nodes.away import Away

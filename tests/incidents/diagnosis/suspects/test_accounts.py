@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_login
+from pcmklog.incidents.causes.suspects.owners.parameters import select_login
 from tests.incidents.diagnosis.scenes import SHOP, VOLUME, operate, read_cib, tell
 from tests.rules.checks.cibs import primitive
 

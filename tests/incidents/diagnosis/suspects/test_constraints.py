@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.ordering.constraints import list_loose_ties
+from pcmklog.incidents.causes.suspects.ordering.constraints import list_loose_ties
 from tests.incidents.diagnosis.scenes import FRONT, SHOP, VOLUME, read_cib
 from tests.support.documents import read_summary
 from tests.support.paths import ROOT

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.differences import (
+from pcmklog.incidents.causes.suspects.differences import (
     select_changed_address,
     select_file,
 )

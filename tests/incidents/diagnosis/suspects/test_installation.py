@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.installation import name_missing
+from pcmklog.incidents.causes.suspects.installation import name_missing
 from pcmklog.parsers.cib.model import Resource
 from tests.incidents.diagnosis.scenes import BEGIN, SHOP, operate, tell
 from tests.rules.checks.cibs import cib, history, online, primitive

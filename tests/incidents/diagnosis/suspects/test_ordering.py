@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
+from pcmklog.incidents.causes.suspects.owners.units import is_of_cluster
 from pcmklog.report.narrative.claims import word_unit
 from pcmklog.report.narrative.prose import spell
 from pcmklog.state.host.boots.units import UnitChange

@@ -5,9 +5,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.owners.devices import select_move, select_rejected_value
-from pcmklog.incidents.diagnosis.suspects.owners.inventory import select_missing_interface, select_port_holder
-from pcmklog.incidents.diagnosis.suspects.owners.providers import (
+from pcmklog.incidents.causes.suspects.owners.devices import select_move, select_rejected_value
+from pcmklog.incidents.causes.suspects.owners.inventory import select_missing_interface, select_port_holder
+from pcmklog.incidents.causes.suspects.owners.providers import (
     describe_provider_state,
     ended_without_stop,
     list_providers,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.progress import find_longer_wait, select_progress
+from pcmklog.incidents.causes.suspects.progress import find_longer_wait, select_progress
 from tests.incidents.diagnosis.scenes import (
     make_line,
     operate,

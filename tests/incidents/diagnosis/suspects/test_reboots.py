@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.reboots import explains_error
+from pcmklog.incidents.causes.suspects.reboots import explains_error
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.scenes import (
     CONTROLLER,

@@ -4,8 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing, tie_units
+from pcmklog.incidents.causes.suspects.ordering.lacks import UsedThing
+from pcmklog.incidents.causes.suspects.ordering.ties import names_thing, tie_units
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.scenes import (

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.wrong_node import select_mistake
+from pcmklog.incidents.causes.suspects.wrong_node import select_mistake
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.rules.checks.fence_devices import read_devices
 from tests.rules.checks.cibs import cib, primitive

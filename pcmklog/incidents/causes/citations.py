@@ -1,0 +1,76 @@
+"""Turn commands, changes and other activities into claims."""
+
+from collections.abc import Collection
+
+from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Basis, Role, Support, cite
+from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
+from pcmklog.state.config.changes import WORD, Change, has_set_other_values, read_changes
+from pcmklog.state.host.actions.activities import Activity, read_activities
+from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.store import Store
+
+MAX_EDITS = 2  # of a change, whose names are looked for in commands
+
+
+def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyClaim:
+    """Return the claim that an activity took place."""
+    support = cite(basis, activity.proof, None if activity.is_undated else activity.ts, activity.node)
+    if activity.kind == "command" and not activity.is_equivalent:
+        return CommandRun(role=role, user=activity.user, quote=activity.subject, tool=activity.tool, **support)
+    job_command = activity.subject if activity.kind == "job" else ""
+    return HostRecorded(role=role, text=activity.text, tool=activity.tool, job_command=job_command, **support)
+
+
+def is_logged_command(activity: Activity) -> bool:
+    """Return whether the subject of an activity is a command line that a person, a tool or a job really ran."""
+    return activity.kind in ("command", "job") and not activity.is_equivalent
+
+
+def quote_act(activity: Activity) -> str:
+    """Return a command in quotation marks, or name a task by its logged module and arguments.
+
+    The line that pcmklog composed to classify a task never appears in a sentence, because nobody ran it.
+    """
+    if is_logged_command(activity):
+        return f'"{activity.subject}"'
+    if not activity.module:
+        return f"the logged change ({activity.text})"
+    arguments = f' and the arguments "{activity.arguments}"' if activity.arguments else ""
+    return f"the {activity.user} task with the module {activity.module}{arguments}"
+
+
+def cite_update(change: Change, role: Role | None, support: Support) -> ConfigurationChanged:
+    """Return the claim that a person or a program changed the CIB."""
+    return ConfigurationChanged(
+        role=role, user=change.author, program=change.program, tool=change.tool, edits=change.edits, **support
+    )
+
+
+def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:
+    """Return the command behind a change, with its user if a log has it; or else the change itself."""
+    support = cite(basis, change.proof, change.ts, change.node)
+    terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
+    since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
+    typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
+    typed = [one for one in typed if changes_cluster(one.subject)]
+    if change.program:  # a command at that time made the change only if it sets the same attribute
+        names = [value.name for value in change.values] if change.is_of_agent else []
+        setter = next((one for one in typed if any(name in one.subject for name in names)), None)
+        return cite_activity(setter, role, basis) if setter else cite_update(change, role, support)
+    possible = (one for one in typed if not has_set_other_values(one.subject, change, read_changes(store)))
+    shared = {one: len(terms.intersection(WORD.findall(one.subject)[1:])) for one in possible}
+    if fitting := [one for one, count in shared.items() if count or change.command.endswith(one.subject)]:
+        return cite_activity(max(fitting, key=shared.__getitem__), role, basis)
+    if change.command:
+        return CommandRun(role=role, user=change.author, quote=change.command, **support)
+    return cite_update(change, role, support)
+
+
+def read_typed_commands(
+    store: Store, since: float, until: float, nodes: Collection[str | None] | None
+) -> list[Activity]:
+    """Return the commands that were run on these nodes, or on any, the latest first."""
+    activities = reversed(read_activities(store, since, until))
+    return [one for one in activities if one.kind == "command" and (nodes is None or one.node in nodes)]

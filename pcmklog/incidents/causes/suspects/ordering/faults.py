@@ -1,0 +1,158 @@
+"""Offer the unit that a resource or daemon needed, and that came up after it or went down before it.
+
+A unit is the cause if it is the only one that is tied to the failure. The order of events alone makes no
+unit a suspect.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from math import inf
+from typing import TypedDict
+
+from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.causes.suspects.ordering import attempts, remedies
+from pcmklog.incidents.causes.suspects.ordering.boot_races import LateUnit, find_late_units
+from pcmklog.incidents.causes.suspects.ordering.shutdowns import StoppedUnit, find_cut_link, find_stopped_units
+from pcmklog.incidents.causes.suspects.ordering.ties import Tie
+from pcmklog.incidents.causes.suspects.ordering.victims import Victim, describe_link, describe_victim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.model import Line
+from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_order import PACEMAKER
+from pcmklog.state.host.boots.unit_survey import UnitText
+from pcmklog.state.host.logs.lines import LogLine
+from pcmklog.state.sequences.units import identify_unit
+
+MAX_CANDIDATES = 3
+ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
+
+
+class _TieFields(TypedDict):
+    unit: str
+    logged_as: str
+    resource: str
+    daemon: str
+    thing: str
+    link: str
+    service: str
+    inferred_from: str
+    has_file: bool
+    line_times: tuple[tuple[int | Line, float], ...]
+
+
+def list_missing_units(failure: Failure) -> Iterator[Suspect]:
+    """Yield the unit that a resource or daemon missed in a boot or a shutdown, or those that it may have missed."""
+    if suspect := _suspect_tied_units(failure):
+        yield suspect
+
+
+def _suspect_tied_units(failure: Failure) -> Suspect | None:
+    if cut := find_cut_link(failure):
+        return _suspect_stopped(*cut)
+    stayed_alone = failure.finding.code in load_finding_roles()["stayed_alone"]
+    if failure.node and (failure.finding.variant == ISOLATED_START or stayed_alone):
+        return _suspect_late(describe_link(failure, failure.node, failure.at))
+    if (victim := describe_victim(failure)) is None:
+        return None
+    phase = find_phase(failure.store, victim.node, victim.at)
+    if phase and phase.kind == "shutdown" and failure.operation in ("stop", "demote", "monitor"):
+        return _suspect_stopped(victim, phase)
+    return None if failure.operation in ("stop", "demote") else _suspect_late(victim)
+
+
+def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
+    return _TieFields(
+        unit=tie.unit.step.name,
+        logged_as="" if tie.unit.key == tie.unit.step.name else tie.unit.key,
+        resource=victim.name,
+        daemon="" if victim.failure.is_operation else victim.daemon,
+        thing=tie.provided_name if is_proven else "",
+        link=tie.thing.link if is_proven else "",
+        service=tie.provided_service if is_proven else "",
+        inferred_from=tie.inferred_from,
+        has_file=tie.unit.has_file,
+        line_times=tuple((line.proof, line.ts) for line in _list_tie_lines(victim, tie) if line.ts is not None),
+    )
+
+
+def _list_tie_lines(victim: Victim, tie: Tie) -> list[UnitText | LogLine]:
+    """Return the line in which the unit names the thing, if possible on the same node, and the victim's own output."""
+    naming = [text for text in tie.texts if text.origin != "description"]
+    naming.sort(key=lambda text: (text.node != victim.node, abs((text.ts or inf) - victim.at)))
+    return [*naming[:1], *([victim.output] if victim.output else [])]
+
+
+def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
+    return (*(line.proof for line in _list_tie_lines(victim, tie)), *tie.thing.proofs)
+
+
+# ---------------------------------------------------------------------- at boot
+
+
+def _suspect_late(victim: Victim) -> Suspect | None:
+    units = find_late_units(victim)
+    if not 0 < len(units) <= MAX_CANDIDATES:
+        return None
+    is_proven = len(units) == 1
+    claims = [_claim_late(victim, unit, is_proven=is_proven) for unit in units]
+    if not is_proven:
+        return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
+    remedy = remedies.look_up_name_first(remedies.advise_on_late_unit(victim, units[0]))
+    if claims[0].was_in_order_later:
+        remedy = remedies.mention_later_order(remedy, "boot")
+    return Suspect(PROVEN, claims, [remedy])
+
+
+def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStartedLate:
+    claim = UnitStartedLate(
+        how=unit.how,
+        missed_at=min(victim.at, victim.failure.at),
+        **_describe_tie(victim, unit.tie, is_proven=is_proven),
+        **cite("inferred", unit.proof, unit.at, victim.node),
+    )
+    started = [(unit.started.proof, unit.started.ts)] if unit.started else []
+    proofs = dict.fromkeys((unit.proof, *(proof for proof, _ in started), *_list_tie_proofs(victim, unit.tie)))
+    claim = replace(claim, evidence=(*proofs,), line_times=(*claim.line_times, *started))
+    phase = find_phase(victim.failure.store, victim.node, victim.at)
+    if not (is_proven and phase and unit.how == "late"):
+        return claim
+    return replace(claim, was_in_order_later=attempts.was_in_order_later(victim.failure, unit.tie.unit.key, phase))
+
+
+# ---------------------------------------------------------------------- at shutdown
+
+
+def _suspect_stopped(victim: Victim, shutdown: Phase) -> Suspect | None:
+    units = find_stopped_units(victim, shutdown)
+    if not 0 < len(units) <= MAX_CANDIDATES:
+        return None
+    is_proven = len(units) == 1
+    claims = [_claim_stopped(victim, unit, shutdown, is_proven=is_proven) for unit in units]
+    if not is_proven:
+        return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
+    step = units[0].tie.unit.step
+    drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown"))
+    drop_in = remedies.look_up_name_first(drop_in)
+    if claims[0].was_in_order_later:
+        drop_in = remedies.mention_later_order(drop_in, "shutdown")
+    steps = [drop_in] if victim.daemon == PACEMAKER else [*remedies.advise_on_cut_link(victim, drop_in)]
+    return Suspect(PROVEN, claims, steps)
+
+
+def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_proven: bool) -> UnitStoppedFirst:
+    failure, step = victim.failure, unit.job.step
+    is_operation = failure.is_operation and is_proven
+    claim = UnitStoppedFirst(
+        was_in_order_later=is_operation and attempts.was_in_order_later(failure, unit.job.key, shutdown),
+        **_describe_tie(victim, unit.tie, is_proven=is_proven),
+        **cite("inferred", step.proof, step.ts, victim.node),
+    )
+    jobs = read_unit_jobs(failure.store, shutdown)
+    pacemaker = (job.step.proof for job in jobs if identify_unit(job.key) == "Pacemaker")
+    loss = failure.finding.evidence[:1] if failure.finding.code in load_finding_roles()["link_losses"] else ()
+    proofs = dict.fromkeys((step.proof, *loss, *_list_tie_proofs(victim, unit.tie), *pacemaker))
+    delay = victim.at - step.ts
+    return replace(claim, evidence=(*proofs,), seconds=delay if loss and delay >= 1 else None)

@@ -1,0 +1,81 @@
+"""Find the planned work around an incident: the restart of a node, and the orderly moves that clients felt."""
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
+from operator import attrgetter
+
+from pcmklog.incidents.causes.citations import read_typed_commands
+from pcmklog.incidents.causes.grades import ACTS
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import NoPlace
+from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.absences import Absence, list_absences, read_absences
+from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.resources.tables import MOVES, NO_SERVICES, Outage, list_outages
+from pcmklog.state.sequences.daemon_run import MCP
+from pcmklog.store import Store
+
+LEAVING_S, RESTART_S, REJOINED_S = 30.0, 180.0, 15.0  # how near the begin of an incident a node leaves and is back
+MOVE_S = 60.0  # that a move takes at most
+TOGETHER_S = 10.0  # within which the services of one node are stopped
+
+
+def list_absences_at_begin(store: Store, incident: Incident) -> list[Absence]:
+    """Return the absences of its nodes in or right after which an incident began."""
+    began, nodes = incident.began or 0.0, {*incident.nodes, *(row.source for row in incident.outages)}
+    near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
+    own = (one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_S)
+    return [_wait_for_pacemaker(store, one, incident) for one in own]
+
+
+def _wait_for_pacemaker(store: Store, absence: Absence, incident: Incident) -> Absence:
+    """Return a planned absence as lasting until a late start of Pacemaker ended the incident."""
+    if not (absence.is_planned and absence.rejoined and incident.recovered) or absence in incident.absences:
+        return absence
+    run = find_last_run(store, absence.node, MCP, incident.recovered + 1)
+    is_late = run and run.began and run.began > absence.rejoined >= (incident.began or 0.0)
+    return absence._replace(rejoined=run.began) if run and is_late else absence
+
+
+def was_started_by_hand(store: Store, absence: Absence, failed: float | None) -> bool:
+    """Return whether somebody started the cluster on a node after its fault, and just before it rejoined."""
+    if not (failed and absence.rejoined):
+        return False
+    typed = read_typed_commands(store, max(failed, absence.rejoined - LEAVING_S), absence.rejoined, {absence.node})
+    return any(is_command_of_kind(one.subject, "starts_cluster") for one in typed)
+
+
+def list_orderly_moves(store: Store, incident: Incident, node: str | None, claims: Sequence[AnyClaim]) -> list[Outage]:
+    """Return the moves that led into an incident on a `node`, by a shutdown or a barrier, or beside its own stops."""
+    began, outages = incident.began or 0.0, list_outages(store)
+    first = bisect_left(outages, began - RESTART_S, key=attrgetter("began"))
+    last = bisect_right(outages, began + TOGETHER_S, key=attrgetter("began"))
+    if not (moves := [row for row in outages[first:last] if _is_orderly(row) and row not in incident.outages]):
+        return []
+    absences = list_absences_at_begin(store, incident)
+    left = {one.node: one.left for one in absences if node in (None, one.node) or one.left <= began + TOGETHER_S}
+    stops = [row for row in incident.outages if row.cause == "stopped" or row.sign == "operation"]
+
+    barred = {one.reason.node for one in claims if isinstance(one, NoPlace) and one.role == "cause"}
+    acts = [one.at for one in claims if isinstance(one, ACTS) and one.at]
+
+    def is_own(row: Outage) -> bool:
+        if row.source in barred and any(-1 <= row.began - at <= TOGETHER_S for at in acts):
+            return True
+        if any(one.source == row.source and abs(one.began - row.began) <= TOGETHER_S for one in stops):
+            return True
+        at = left.get(row.source, began if row.source == node and not incident.outages else None)
+        run = find_shutdown(store, row.source, row.began + 1, 1) if at else None
+        if not (at and run and row.began <= at <= (run.ended or at) + MOVE_S):
+            return False
+        between = list_absences(store, [row.source], row.began, at)
+        return not any(one not in absences and (one.rejoined or at) < at for one in between)  # it was back meanwhile
+
+    return [*filter(is_own, moves)]
+
+
+def _is_orderly(row: Outage) -> bool:
+    is_done = row.ended and row.is_end_seen and (row.seconds or 0.0) <= MOVE_S
+    return bool(is_done and row.reason in MOVES and row.form not in NO_SERVICES and not row.is_partial)

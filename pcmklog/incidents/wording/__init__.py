@@ -1,0 +1,1 @@
+"""Put the claims about an incident into words.  Nothing is concluded from the result."""
