@@ -5,7 +5,6 @@ matched by code and node, or by code alone where the nodes of the two bundles ha
 """
 
 import json
-import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -14,6 +13,7 @@ from rich.console import Console
 from rich.table import Column, Table
 from rich.text import Text
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
@@ -39,7 +39,7 @@ SETTINGS = f"""
 select file, path, list_sort(list_distinct(list(value))) as found from setting where {TOLD}
 group by file, path order by file, path
 """
-OWN = re.compile(r"(?:name|addr|addr0)$")
+OWN = compile_lazily(r"(?:name|addr|addr0)$")
 PARTS: tuple[tuple[str, str, tuple[str, ...]], ...] = (
     ("counts", "In numbers", ("what", "a", "b")),
     ("versions", "Stacks and releases", ("what", "a", "b")),

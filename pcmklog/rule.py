@@ -21,6 +21,7 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from pathlib import Path
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.detectors.status import detect_entry
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
@@ -40,7 +41,7 @@ from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.store import Store
 
 Find = Callable[[Store], Iterator[Finding]]
-SECTION = re.compile(r"^## (.+?)\n", re.MULTILINE)
+SECTION = compile_lazily(r"^## (.+?)\n", re.MULTILINE)
 # What a finding that only quotes its line has in place of the name and the texts of its rule.
 QUOTED_NAME = "quoted-line"
 QUOTED_WHY = "This message is not recognised. The line alone does not show whether anything failed."

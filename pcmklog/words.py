@@ -7,23 +7,25 @@ from contextvars import ContextVar
 from datetime import UTC, datetime, tzinfo
 from functools import lru_cache
 
-NUMBER = re.compile(r"\d+")
-STEP = re.compile(r"\d+\. ")
+from pcmklog.common.lazy_regex import compile_lazily
+
+NUMBER = compile_lazily(r"\d+")
+STEP = compile_lazily(r"\d+\. ")
 ITEM = "- "
-COMMAND = re.compile(r"`[^`]+`")
-PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
+COMMAND = compile_lazily(r"`[^`]+`")
+PLACEHOLDER = compile_lazily(r"<([a-z][\w ]*)>")
 MANY, NAMED = 12, 10
 """Names in a sentence: of more than so many the first so many are named, and the rest is counted."""
-RELEASE = re.compile(r"\d+(?:\.\d+)+")
+RELEASE = compile_lazily(r"\d+(?:\.\d+)+")
 NOBODY = "localhost"
 """What a node is called whose logs bear no name."""
-UNNAMED = re.compile(r"(,? according to | on |(?<![\w.-]))localhost(?![\w-]|\.\w)")
-UNNAMED_IN_PROSE = re.compile(r"`[^`]*`|(?<![^\s(])localhost(?![\w/-]|[.:]\w)")
+UNNAMED = compile_lazily(r"(,? according to | on |(?<![\w.-]))localhost(?![\w-]|\.\w)")
+UNNAMED_IN_PROSE = compile_lazily(r"`[^`]*`|(?<![^\s(])localhost(?![\w/-]|[.:]\w)")
 """The name as a word of its own, and commands, in which it has to stay."""
 QUOTE_CONTEXT_CHARS = 10
 MINUTES_FROM_S = 120  # a shorter duration is given in seconds
 DAYS_FROM_S = 2 * 86400
-UNDATED = re.compile(r",? (?:starting )?(?:at|since) an unknown time| \(an unknown time\)")
+UNDATED = compile_lazily(r",? (?:starting )?(?:at|since) an unknown time| \(an unknown time\)")
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)
 """The end of a range that has none: above every release."""

@@ -1,8 +1,7 @@
 """Documents, pictures and encrypted files, which people send in place of a log: what to send instead."""
 
-import re
-
 from pcmklog.bundle.text import is_text
+from pcmklog.common.lazy_regex import compile_lazily
 
 TEXT = "send the log file itself, or paste the lines into a text file"
 MAGIC = (
@@ -18,7 +17,7 @@ MAGIC = (
         "send the log file itself, or copy the text from the terminal",
     ),
 )
-ENCRYPTED = re.compile(
+ENCRYPTED = compile_lazily(
     r"(?:\.(?:tar|t?[gxb]z2?|zst|zip|7z|log)|messages|syslog)(?:[.-]\d+)?\.(?:aes|age|asc|enc|gpg|pgp)$"
 )
 """The name of an archive or log that was encrypted as a whole.  Its content looks the same as that of any key."""

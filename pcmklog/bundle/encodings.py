@@ -6,19 +6,19 @@ vertical tab, printed pages begin with a form feed, and a file that was open whe
 truncated under a daemon, begins with zeros.
 """
 
-import re
 from collections.abc import Callable
 from typing import NamedTuple
 
 from pcmklog.bundle.streams import CHUNK, Stream
 from pcmklog.bundle.text import is_text
 from pcmklog.common.decoding import make_decoder, name_marked_encoding
+from pcmklog.common.lazy_regex import compile_lazily
 
 SHOWN = {"utf-8": "UTF-8 with a byte order mark", "utf-16le": "UTF-16", "utf-16be": "UTF-16"}
 # Line and paragraph separator, vertical tab; a form feed ends no line.
 SEPARATED_BY = (b"\x0b", b"\x0c", b"\xe2\x80\xa8", b"\xe2\x80\xa9")
-SEPARATORS = re.compile(rb"(?:\xe2\x80[\xa8\xa9]|\x0b)(?:\r?\n)?|\x0c")
-BEGUN = re.compile(rb"(?:(?:\xe2\x80[\xa8\xa9]|\x0b)\r?|\xe2\x80?)\Z")
+SEPARATORS = compile_lazily(rb"(?:\xe2\x80[\xa8\xa9]|\x0b)(?:\r?\n)?|\x0c")
+BEGUN = compile_lazily(rb"(?:(?:\xe2\x80[\xa8\xa9]|\x0b)\r?|\xe2\x80?)\Z")
 LONGEST_BEGUN = 4  # bytes
 Convert = Callable[[bytes, bool], bytes]
 

@@ -1,15 +1,15 @@
 """What archives and folders hold, before anything is decided about it."""
 
 import io
-import re
 from collections.abc import Callable
 from typing import Literal, NamedTuple
 
 from pcmklog.bundle.streams import Stream
+from pcmklog.common.lazy_regex import compile_lazily
 
 Report = Callable[[str], None]
-ZONE = re.compile(r"(?:^|/)zoneinfo/")
-ZONE_LINK = re.compile(r"(?:^|/)localtime$")
+ZONE = compile_lazily(r"(?:^|/)zoneinfo/")
+ZONE_LINK = compile_lazily(r"(?:^|/)localtime$")
 
 
 class Entry(NamedTuple):

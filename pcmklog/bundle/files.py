@@ -1,12 +1,12 @@
 """What files of a bundle are that are neither logs nor configuration, by their names and first bytes."""
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
-SCHEDULER_INPUT = re.compile(r"(?:^|[/!])pe-(?:input|warn|error)-\d+(?:\.bz2|\.xml)?$")
-CIB_HISTORY = re.compile(r"(?:^|[/!])cib-\d+\.raw(?:\.sig)?$")
-SHELL_HISTORY = re.compile(r"(?:(?:bash|zsh|[/!.]k?sh)_history|\.z?history|\.histfile)(?:[.-][\w.-]{1,30})?$")
-CHECKSUM = re.compile(rb"[0-9a-f]{32}")
-SECRET_PATH = re.compile(
+SCHEDULER_INPUT = compile_lazily(r"(?:^|[/!])pe-(?:input|warn|error)-\d+(?:\.bz2|\.xml)?$")
+CIB_HISTORY = compile_lazily(r"(?:^|[/!])cib-\d+\.raw(?:\.sig)?$")
+SHELL_HISTORY = compile_lazily(r"(?:(?:bash|zsh|[/!.]k?sh)_history|\.z?history|\.histfile)(?:[.-][\w.-]{1,30})?$")
+CHECKSUM = compile_lazily(rb"[0-9a-f]{32}")
+SECRET_PATH = compile_lazily(
     r"(?:^|[/!])(?:(?:lrm|mssql|run)/secrets/.+|pve/priv/.+|ssl/private/.+|\.ssh/.+"
     r"|authkeys?|passwd|g?shadow-?|\.pgpass|\.netrc|\.erlang\.cookie|userlist\.txt|pcsd/(?:known-hosts|tokens)"
     r"|ssh_host_\w+_key|[^/!]+\.(?:key|pem|p12|pfx|pse|jks|keytab))$"
@@ -14,24 +14,28 @@ SECRET_PATH = re.compile(
 """Files that hold keys or passwords."""
 NAMES = (
     (SCHEDULER_INPUT, "scheduler input"),
-    (re.compile(r"(?:^|[/!])cib-\d+\.(?:raw|xml)$"), "older CIB"),
-    (re.compile(r"(?:^|[/!])cib(?:-\d+)?\.(?:raw|xml)\.sig$"), "checksum of a CIB"),
+    (compile_lazily(r"(?:^|[/!])cib-\d+\.(?:raw|xml)$"), "older CIB"),
+    (compile_lazily(r"(?:^|[/!])cib(?:-\d+)?\.(?:raw|xml)\.sig$"), "checksum of a CIB"),
     # qb_log_blackbox_write_to_file: Corosync's /var/lib/corosync/fdata*, Pacemaker's blackbox/<daemon>-<pid>.<n>.
-    (re.compile(r"(?:^|[/!])(?:fdata[\w.:-]*|blackbox/[^/!]+)$"), "flight recorder"),
-    (re.compile(r"(?:^|[/!])(?:[wb]tmp|lastlog|faillog)(?:[.-]\d+)?$"), "logins"),
-    (re.compile(r"(?:^|[/!])(?:sa|sysstat)/sa\d+$"), "sar data"),
+    (compile_lazily(r"(?:^|[/!])(?:fdata[\w.:-]*|blackbox/[^/!]+)$"), "flight recorder"),
+    (compile_lazily(r"(?:^|[/!])(?:[wb]tmp|lastlog|faillog)(?:[.-]\d+)?$"), "logins"),
+    (compile_lazily(r"(?:^|[/!])(?:sa|sysstat)/sa\d+$"), "sar data"),
 )
-SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/")
-KERNEL_PATH = re.compile(r"(?:^|[/!])(?:proc|sys)/")
-BULK_PATH = re.compile(r"/(?:sys/(?:block|bus|class|devices|module|fs/cgroup)|proc/(?:[0-9]+|irq|sys/net)|lib/udev)/")
+SYSTEM_PATH = compile_lazily(
+    r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/"
+)
+KERNEL_PATH = compile_lazily(r"(?:^|[/!])(?:proc|sys)/")
+BULK_PATH = compile_lazily(
+    r"/(?:sys/(?:block|bus|class|devices|module|fs/cgroup)|proc/(?:[0-9]+|irq|sys/net)|lib/udev)/"
+)
 """Folders in which sos collects tens of thousands of texts that no rule reads.  DuckDB uses the expression too."""
-DOCUMENT = re.compile(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
-LOG_OR_CONFIG = re.compile(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
-COLLECTED_PATH = re.compile(
+DOCUMENT = compile_lazily(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
+LOG_OR_CONFIG = compile_lazily(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
+COLLECTED_PATH = compile_lazily(
     r"(?:^|[/!])(?:sos_(?:logs|reports)/[^!]+"
     r"|(?:sos_commands|sosreport-[^/!]+/(?:etc|proc|sys|usr|lib|run|boot))/(?:[^!]+/)?(?P<name>[^/!]+))$"
 )
-LOG_WORD = re.compile(r"log|journal|messages|dmesg|debug")
+LOG_WORD = compile_lazily(r"log|journal|messages|dmesg|debug")
 JOURNAL = b"LPKSHHRH"
 MAGIC = (
     (JOURNAL, "binary journal"),

@@ -2,10 +2,12 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 # Names that tell the tool.  Sources: tools/report.collector.in of Pacemaker 1.1 and 2.1, hb_report of cluster-glue 1.0,
 # crmsh/report of crmsh 4.4, sos 4, supportutils 3.
-SOSREPORT = re.compile(r"(?:^|[/!])(?:sos_commands|sos_logs|sos_reports)/|(?:^|[/!])sosreport-[^/!]*/")
-SUPPORTCONFIG = re.compile(r"(?:^|[/!])(?:scc|nts)_[^/!]*[/!]|(?:^|[/!])basic-environment\.txt$")
+SOSREPORT = compile_lazily(r"(?:^|[/!])(?:sos_commands|sos_logs|sos_reports)/|(?:^|[/!])sosreport-[^/!]*/")
+SUPPORTCONFIG = compile_lazily(r"(?:^|[/!])(?:scc|nts)_[^/!]*[/!]|(?:^|[/!])basic-environment\.txt$")
 CRMSH = {"crmsh.log", "report.log", "crm_report.log", "journal_pacemaker.log", "crm.conf.info", "profiles.yml.info"}
 CRM_REPORT = {"report.out", "report.summary", "cluster-log.txt"}
 # Both hb_report and crm_report write these, and nobody else two of them.

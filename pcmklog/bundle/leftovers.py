@@ -3,13 +3,15 @@
 import re
 from collections.abc import Iterable
 
-ADDED = re.compile(
+from pcmklog.common.lazy_regex import compile_lazily
+
+ADDED = compile_lazily(
     r"[/\\](?:__MACOSX(?:[/\\].*)?|\._[^/\\]*|\.DS_Store|\.(?:Spotlight-V100|Trashes|fseventsd)(?:[/\\].*)?"
     r"|Thumbs\.db|ehthumbs\.db|desktop\.ini|\$RECYCLE\.BIN(?:[/\\].*)?|System Volume Information(?:[/\\].*)?)$",
     re.IGNORECASE,
 )
 # systemd names units with such escapes: `dev-disk-by\x2duuid.swap`.
-ESCAPED = re.compile(r"\\x[0-9a-f]{2}")
+ESCAPED = compile_lazily(r"\\x[0-9a-f]{2}")
 
 
 def is_os_metadata(name: str) -> bool:

@@ -21,6 +21,7 @@ from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.folder import Count, Unreadable, make_entry
 from pcmklog.bundle.names import escape_unprintable
 from pcmklog.bundle.streams import Stream
+from pcmklog.common.lazy_regex import compile_lazily
 
 ROTATED = r"(?:[.-][\w.-]*)?"
 # A place, and what is read below it.
@@ -59,7 +60,7 @@ SCHEDULER_INPUTS = ("var/lib/pacemaker/pengine", r"pe-(?:input|warn|error)-\d+(?
 LATEST_INPUTS = 20  # that `watch` reads
 COMPRESSED, EXPANSION = (".gz", ".bz2", ".xz", ".zst"), 15  # by which a log usually grows when it is unpacked
 MIN_FILE_BYTES = 64 << 10  # that a file counts as, so that thousands of small ones do not fit
-ROTATION = re.compile(r"(?<=\w)(?:[.-]\d|@|\.journal)[^/]*$")  # what differs between a log and its rotations
+ROTATION = compile_lazily(r"(?<=\w)(?:[.-]\d|@|\.journal)[^/]*$")  # what differs between a log and its rotations
 PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
 # A root has programs; the folders that collectors lay out like one have none.
 OF_A_ROOT = ("etc", "var/log", "usr/bin")

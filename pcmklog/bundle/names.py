@@ -6,9 +6,11 @@ No file is ever opened or written under such a name; they are shown, compared an
 import re
 from collections.abc import Iterable
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 LONGEST = 1000
 # Control characters, marks that turn the direction of writing, line separators, and bytes that are no UTF-8.
-UNSAFE = re.compile("[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
+UNSAFE = compile_lazily("[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
 def escape_unprintable(text: str) -> str:

@@ -17,14 +17,15 @@ from pcmklog.bundle.containers.tars import is_tar
 from pcmklog.bundle.containers.zips import is_zip
 from pcmklog.bundle.streams import ReadError, Stream
 from pcmklog.bundle.text import is_text
+from pcmklog.common.lazy_regex import compile_lazily
 
-PART = re.compile(
+PART = compile_lazily(
     r"^(?P<stem>.+?)(?:[._-]?part[._-]?(?P<part>\d{1,4})|[._-](?P<number>\d{1,4})|[._-]?(?P<letters>[a-z]{2}))$"
 )
-VOLUME = re.compile(r"^(?P<stem>.+)\.z(?P<number>\d\d)$", re.IGNORECASE)
-CALLED_PART = re.compile(r"(?:[._-]\d{1,4}|part\d{1,4}|[._-]a[a-z]|parta[a-z]|\.z\d\d|\.zip)$", re.IGNORECASE)
-FIRST_PART = re.compile(r"(?:\.0*1|part0*1|part[_-]?aa|\.aa|\.z01)$", re.IGNORECASE)
-LOWEST_NUMBER = re.compile(r"(?:[._tzZ-]0*[01]|a[ab])$", re.MULTILINE)
+VOLUME = compile_lazily(r"^(?P<stem>.+)\.z(?P<number>\d\d)$", re.IGNORECASE)
+CALLED_PART = compile_lazily(r"(?:[._-]\d{1,4}|part\d{1,4}|[._-]a[a-z]|parta[a-z]|\.z\d\d|\.zip)$", re.IGNORECASE)
+FIRST_PART = compile_lazily(r"(?:\.0*1|part0*1|part[_-]?aa|\.aa|\.z01)$", re.IGNORECASE)
+LOWEST_NUMBER = compile_lazily(r"(?:[._tzZ-]0*[01]|a[ab])$", re.MULTILINE)
 """Ends the name of each part with the number 0 or 1; most folders have none."""
 ALONE = "Only the first part of a split archive was found: put the others beside it"
 LOOKED_AT = 1 << 12

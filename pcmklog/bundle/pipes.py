@@ -1,15 +1,15 @@
 """Standard input, named pipes and `<(command)` of a shell, which can be read once and have no name of a file."""
 
 import os
-import re
 import stat
 from collections.abc import Callable
 from pathlib import Path
 
 from pcmklog.bundle.streams import ReadError, Stream
+from pcmklog.common.lazy_regex import compile_lazily
 
 STANDARD = {"-", "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0"}
-OPENED = re.compile(r"/(?:dev|proc/self)/fd/(\d+)$")
+OPENED = compile_lazily(r"/(?:dev|proc/self)/fd/(\d+)$")
 
 
 def is_pipe(path: Path) -> bool:

@@ -2,8 +2,10 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 # Not counted: those that text has (tab to carriage return), backspace, the escape of terminals' colours.
-CONTROL = re.compile("[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f\ufffd]")
+CONTROL = compile_lazily("[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f\ufffd]")
 PLAIN = b"\t\n\r" + bytes(range(32, 127))
 MOST = 0.15
 

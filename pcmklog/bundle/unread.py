@@ -1,10 +1,10 @@
 """Which logs could not be read and which parts of the analysis failed; beside them no verdict is an all-clear."""
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.bundle.files import may_hold_log
 from pcmklog.bundle.names import escape_unprintable
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import INTERNAL_ERROR, READ_ERROR, UNREAD_CIB, UNREAD_FILE, Note
 from pcmklog.words import list_first
 
@@ -19,7 +19,7 @@ DAMAGE_TEXTS = {
     UNREAD_FILE: "It could not be read completely when this redacted copy was made.",
     UNREAD_CIB: "A CIB in it could not be read when this redacted copy was made.",
 }
-DAMAGE_RECORD = re.compile(rf"unread \[(?P<code>{'|'.join(DAMAGE_TEXTS)})\](?: (?P<name>.+))?")
+DAMAGE_RECORD = compile_lazily(rf"unread \[(?P<code>{'|'.join(DAMAGE_TEXTS)})\](?: (?P<name>.+))?")
 ORIGINAL = "the original bundle"
 
 

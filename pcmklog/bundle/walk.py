@@ -1,7 +1,6 @@
 """From what the user named to members: archives in archives, links, limits, and notes of what was left out."""
 
 import io
-import re
 import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, nullcontext
@@ -43,6 +42,7 @@ from pcmklog.bundle.repetition import RepetitionGuard
 from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadError, Stream
 from pcmklog.bundle.text import is_text
 from pcmklog.bundle.unread import CANNOT_OPEN, select_unread_logs
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import READ_ERROR, UNREAD_FILE, UNUSED_FILE, Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16
@@ -52,7 +52,7 @@ MAX_MAIL_BYTES = 256 << 20
 MANY_ZEROS = 512
 ZEROS = "It begins with {} zeros, as after a crash, or when it was truncated while a daemon wrote; the rest was read."
 # Corosync, and libxml2 without a declaration, read UTF-8 only.
-CONFIGURATION = re.compile(r"(?:^|[/!_.-])(?:corosync|openais)\.conf$")
+CONFIGURATION = compile_lazily(r"(?:^|[/!_.-])(?:corosync|openais)\.conf$")
 ENCODED = "It is saved as {}, which Corosync cannot read: on the node this file has to be plain UTF-8."
 ASCII_TEXT = b"\t\n" + bytes(range(32, 127))
 MAGIC_STARTS = (

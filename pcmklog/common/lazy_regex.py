@@ -1,4 +1,7 @@
-"""Compile regular expressions on first use: one takes 0.2 to 2 ms, and most bundles need few of a parser's."""
+"""Compile regular expressions on first use, because each takes 0.2 to 2 ms and most bundles need few of them.
+
+Every constant expression of the package uses `compile_lazily`.  `re.compile` is for those that are built at run time.
+"""
 
 import re
 from collections.abc import Iterable, Iterator

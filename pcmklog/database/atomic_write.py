@@ -14,12 +14,13 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.write_errors import NO_TEMPORARY, describe_error, describe_temporary_error
 from pcmklog.model import PcmklogError
 
 PRIVATE = 0o600
 """The mode of files that may contain passwords."""
-TEMPORARY_NAME = re.compile(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
+TEMPORARY_NAME = compile_lazily(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
 MAX_LINKS = 40  # as many as Linux follows
 
 

@@ -1,13 +1,13 @@
 """Fingerprint the code and data behind each stage, so that a saved database knows which tables are still valid."""
 
 import hashlib
-import re
 from collections.abc import Iterator, Sequence
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.packaged import USER_TOML
 from pcmklog.database.rawtext import PAGE
 
@@ -68,7 +68,7 @@ DERIVING = frozenset(
     ]
 )
 MIXED = ("database", "ingest")
-COMMENT = re.compile(r"--[^\n]*|\s+")
+COMMENT = compile_lazily(r"--[^\n]*|\s+")
 
 
 def compute_fingerprints(messages: Sequence[Path] = ()) -> dict[str, str]:

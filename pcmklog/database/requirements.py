@@ -11,11 +11,12 @@ between alternatives.  A line that names anything unknown is an ordinary comment
     select node, min(ts) from event where ...
 """
 
-import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, lru_cache
 from importlib.resources import files
 from typing import Any
+
+from pcmklog.common.lazy_regex import compile_lazily
 
 ROW_TAGS: dict[str, Callable[[Any], Iterable[str | None]]] = {
     "life": lambda life: (
@@ -32,15 +33,15 @@ ROW_TAGS: dict[str, Callable[[Any], Iterable[str | None]]] = {
 """Table -> the tags of one of its rows."""
 STACK = "plugin-v[01]|cman|corosync|heartbeat|proxmox|remote"
 ENDING = "stopped|exited|killed|refused|failed|lost|running|unknown"
-KNOWN_TAG = re.compile(
+KNOWN_TAG = compile_lazily(
     rf"life:(?:{STACK}|{ENDING}|stopping|adopted|\w+-(?:{ENDING}|\d+))|node:(?:{STACK}|without logs)"
     r"|setting:(?:(?:corosync|cluster)\.conf|cib\.xml|ha\.cf|pacemaker\.env|clock|cmap|hostname|hosts|marks|packages"
     r"|scheduler input)"
 )
 """The tags that a comment can name."""
 KINDS_WITHOUT_MESSAGE = ("agent.complained", "log.unexplained")
-MESSAGE_KIND = re.compile(r"\nkind = ['\"]([\w.]+)")
-NEEDS = re.compile(r"\s*-- needs ((?:[\w.*:, -]+,\n-- )*[\w.*:, -]+)\n")
+MESSAGE_KIND = compile_lazily(r"\nkind = ['\"]([\w.]+)")
+NEEDS = compile_lazily(r"\s*-- needs ((?:[\w.*:, -]+,\n-- )*[\w.*:, -]+)\n")
 
 
 class Query:

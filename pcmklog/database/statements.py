@@ -1,16 +1,16 @@
 """Parse SQL statements once per process, and find out which table one changes."""
 
-import re
-
 import duckdb
 
-CHANGE = re.compile(
+from pcmklog.common.lazy_regex import compile_lazily
+
+CHANGE = compile_lazily(
     r"(?:\s|--[^\n]*\n)*(?:insert into|update|delete from|drop (?:table|view)"
     r"|create (?:or replace )?(?:temp )?(?:table|view|macro)) (\w+)\b"
 )
-DEFINITION = re.compile(r'(?:\s|--[^\n]*\n)*(create|drop) (?:or replace )?(table|view) "?(\w+)"?(?![\w".])')
+DEFINITION = compile_lazily(r'(?:\s|--[^\n]*\n)*(create|drop) (?:or replace )?(table|view) "?(\w+)"?(?![\w".])')
 """Creates or drops a lasting table or view of the current schema; the groups are verb, kind and name."""
-JSON_FIELD = re.compile(r"""--[^\n]*|'[^']*'|"[^"]*"|([\w.]+\s*->>\s*'[^']*')""")
+JSON_FIELD = compile_lazily(r"""--[^\n]*|'[^']*'|"[^"]*"|([\w.]+\s*->>\s*'[^']*')""")
 """A comment, a string, a quoted name, or (in the group) the access to a field of JSON."""
 IS_DUCKDB_1 = duckdb.__version__.startswith("1.")
 """Processors without AVX2 run only that; see `pcmklog.database.processor`."""

@@ -1,10 +1,13 @@
 """Cache what is read from single small tables until they change: a statement costs 1 ms, whatever it finds."""
 
-import re
 from collections.abc import Callable
 from typing import Any
 
-CREATES_EMPTY_TABLE = re.compile(r"(?:\s|--[^\n]*\n)*create (?:temp )?table \w+ \(\s*\w+ \w")  # by columns, no query
+from pcmklog.common.lazy_regex import compile_lazily
+
+CREATES_EMPTY_TABLE = compile_lazily(
+    r"(?:\s|--[^\n]*\n)*create (?:temp )?table \w+ \(\s*\w+ \w"
+)  # by columns, no query
 
 
 class TableCache:

@@ -3,11 +3,11 @@
 The raw text is stored as it was given, so the transforms that joined these lines for the scanner are run again.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import Layout, apply_layout, detect_layout
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.prechecks import USUAL_STAMP
@@ -15,7 +15,7 @@ from pcmklog.parsers.sorting import STAMPED
 from pcmklog.parsers.transform import Context
 
 MAX_PASTE_LINES = 2000  # of a longer text, single lines are quoted
-QUOTE_MARKS = re.compile(r"^[>\s]*")
+QUOTE_MARKS = compile_lazily(r"^[>\s]*")
 
 
 class WholeLine(NamedTuple):

@@ -4,10 +4,10 @@
 `[[status]]` entries of its table or, where one fact is not enough, with a function `detect_status` in its module.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.tables import StatusEntry
@@ -19,7 +19,7 @@ from pcmklog.words import NOBODY, clock
 CONFIDENCE = 0.85
 NEAR_S = 600.0  # between the time of a fault in the log and that in status output
 DAY_S = 86400.0
-GUEST = re.compile(r"(?:vm|ct):(?P<id>\d+)")
+GUEST = compile_lazily(r"(?:vm|ct):(?P<id>\d+)")
 LEFT_TO_LOGS = "the bundle has logs, which show whether this lasted; it is normal while a cluster starts"
 FIRST, NORMAL, LAST, AFTER_FACTS = range(4)
 """Stages in which status candidates are merged; within a stage they follow the order of the output.

@@ -1,14 +1,16 @@
 """Find where the messages of a log come from: source file, function and releases of each recognised line."""
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import islice
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.store import Store
 
-FUNCTION = re.compile(r"\((\w+)(?:[:@][^)]*)?\)\s*(?:\w+:\s*)?$|\b(?:debug|info|notice|warning|error|crit): (\w+):\s*$")
+FUNCTION = compile_lazily(
+    r"\((\w+)(?:[:@][^)]*)?\)\s*(?:\w+:\s*)?$|\b(?:debug|info|notice|warning|error|crit): (\w+):\s*$"
+)
 """Pacemaker logs the function before the message, in both of its formats."""
 BATCH_LINES = 2000
 TEMPLATES = """

@@ -6,11 +6,12 @@ import re
 from functools import cache
 from typing import Protocol
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import logs
 from pcmklog.parsers.plugins import load_plugins
 from pcmklog.parsers.sampling import ANY_TIME, has_cluster_hint
 
-INI_SECTION = re.compile(rb"\n\[[A-Za-z][a-z]{1,5}\](?=\r?\n)")  # resembles a subsystem of Corosync
+INI_SECTION = compile_lazily(rb"\n\[[A-Za-z][a-z]{1,5}\](?=\r?\n)")  # resembles a subsystem of Corosync
 
 
 class Format(Protocol):

@@ -9,9 +9,9 @@ pcmk:   notice: servant_pcmk: text                              sbd
 <1> notice: text                                                the mark of a note in a page about the line
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
-LEAD = re.compile(
+LEAD = compile_lazily(
     rb"[ \t]*(?:\[[ \t]*\d+\.\d{6}\][ \t]*|<\d{1,2}>[ \t]+)?"
     rb"(?:\[(?P<subsys>[A-Za-z0-9_]{1,8}) *\][ \t]+)?"
     rb"(?:[\w-]+\.c:(?:\w+:)?\d+ )?"

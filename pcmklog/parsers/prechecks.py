@@ -8,16 +8,17 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.sampling import ANY_TIME, RECORD, has_cluster_hint, sample_cluster_lines
 
 Precheck = Callable[[bytes], bool]
 FIRST_LINES = 300
-USUAL_STAMP = re.compile(rb"(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\d[T ]\d\d:\d\d)")
-KERNEL_TEXT = re.compile(rb"[ \t]+" + KERNEL_SAYS)
-COLUMN_NAMES = re.compile(rb"\s*+[^\d\n,;|\t]{1,60}+[,;|\t]")
-TIME_CELL = re.compile(rb'[,;|\t]"?(?:[\w ,./@-]{6,24}?\d:\d\d:\d\d|1\d{9})')
+USUAL_STAMP = compile_lazily(rb"(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\d[T ]\d\d:\d\d)")
+KERNEL_TEXT = compile_lazily(rb"[ \t]+" + KERNEL_SAYS)
+COLUMN_NAMES = compile_lazily(rb"\s*+[^\d\n,;|\t]{1,60}+[,;|\t]")
+TIME_CELL = compile_lazily(rb'[,;|\t]"?(?:[\w ,./@-]{6,24}?\d:\d\d:\d\d|1\d{9})')
 
 
 def contains(*marks: bytes) -> Precheck:

@@ -17,6 +17,7 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
@@ -38,7 +39,7 @@ WORD_FOR_LEVEL = (
     rb"(?:emerg|alert|crit|err|error|warn|warning|notice|info|debug|trace|EMERG|ALERT|CRIT|ERROR|WARN(?:ING)?|INFO"
     rb"|NOTICE|DEBUG)\b"
 )
-NO_PROGRAM = re.compile(FACILITY % b"level" + rb"$")
+NO_PROGRAM = compile_lazily(FACILITY % b"level" + rb"$")
 HOST = rb"[A-Za-z0-9][\w.-]*"
 PROGRAM = (
     rb"(?P<prog>(?!" + WORD_FOR_LEVEL + rb")[A-Za-z_][^\s\[\]:\"'<>|=,;]*)"
@@ -47,7 +48,7 @@ PROGRAM = (
 )
 # A host that passed the line on stands before the one that wrote it.
 RELAY = rb"(?P<relay>" + HOST + rb")[ \t]+(?=(?!" + FACILITY % b"any" + rb")" + HOST + rb"[ \t]+[^\s\[\]:]+\[\d+\]:)"
-BEHIND_TIME = re.compile(
+BEHIND_TIME = compile_lazily(
     rb"[\])]?:?[ \t]*(?:[-|,;][ \t]+)?(?:" + FACILITY % b"one" + rb":?[ \t]+)?"
     rb"(?:[\[<{(][A-Za-z][\w.-]*(?: [\w.-]+)+[\]>})][ \t]+)?"  # `[name of the node]`, where somebody hid it
     rb"(?:" + RELAY + rb")?"
@@ -55,34 +56,36 @@ BEHIND_TIME = re.compile(
     rb"(?:" + FACILITY % b"two" + rb":?[ \t]+)?" + PROGRAM
 )
 # Heartbeat writes its name first.
-BEFORE_TIME = re.compile(rb"(?<![\w.-])[A-Za-z][\w.-]*(?:\([^()\s]+\))?\[\d+\]:[ \t]+$")
-UNDATED = re.compile(rb"(?:(?P<host>" + HOST + rb")[ \t]+)?" + PROGRAM)
+BEFORE_TIME = compile_lazily(rb"(?<![\w.-])[A-Za-z][\w.-]*(?:\([^()\s]+\))?\[\d+\]:[ \t]+$")
+UNDATED = compile_lazily(rb"(?:(?P<host>" + HOST + rb")[ \t]+)?" + PROGRAM)
 # Without the number of its process a daemon is told from prose and from a status by what its message begins with.
-SAID = re.compile(rb"[ \t]+(?:\[[A-Za-z0-9_]{2,6} *\][ \t]|" + WORD_FOR_LEVEL + rb":[ \t])")
-AGENT_SAYS = re.compile(rb"[ \t]+(?:ERROR|WARNING|INFO): ")
+SAID = compile_lazily(rb"[ \t]+(?:\[[A-Za-z0-9_]{2,6} *\][ \t]|" + WORD_FOR_LEVEL + rb":[ \t])")
+AGENT_SAYS = compile_lazily(rb"[ \t]+(?:ERROR|WARNING|INFO): ")
 # Without a colon a program is told by its number, by brackets, or by how its message begins.
 NAME = rb"(?!" + WORD_FOR_LEVEL + rb")[A-Za-z_][\w./-]*"
-NO_COLON = re.compile(
+NO_COLON = compile_lazily(
     rb"[\])]?:?[ \t]+(?:(?P<host>" + HOST + rb")[ \t]+)?"
     rb"(?:(?P<prog>" + NAME + rb")(?:[ \t]+\[?(?P<pid>\d{1,7})\]?(?:[ \t]?:)?(?=[ \t])|(?=" + SAID.pattern + rb"))"
     rb"|\[(?P<prog2>" + NAME + rb")(?:[\[: ](?P<pid2>\d{1,7})\]?)?\])(?:[ \t]+-)?(?=[ \t]+\S)"
 )
-ARTICLE = re.compile(rb"(?i)the|an?|this|that|our|my|your|its?|new|old|linux|in|of|and|or|by|from")  # `the kernel: ...`
-SUBSYSTEM = re.compile(
+ARTICLE = compile_lazily(
+    rb"(?i)the|an?|this|that|our|my|your|its?|new|old|linux|in|of|and|or|by|from"
+)  # `the kernel: ...`
+SUBSYSTEM = compile_lazily(
     rb"(?=\[(?:MAIN|TOTEM|KNET|QUORUM|VOTEQ|SYNC|SERV|CPG|CFG|CMAP|CMAN|CLM|CONFDB|WD|MON|QB|YKD|pcmk) *\][ \t])"
 )
 # Between a time and a subsystem: nothing, a host, or what makes an entry of a list of them.
-WITHOUT_PROGRAM = re.compile(
+WITHOUT_PROGRAM = compile_lazily(
     rb"[\])]?(?:\*\*|[ \t:|`-]|\xe2\x80[\x93\x94])*"
     rb"(?:(?!" + WORD_FOR_LEVEL + rb")(?P<host>" + HOST + rb")[ \t]+)?" + SUBSYSTEM.pattern
 )
-MASKED = re.compile(
+MASKED = compile_lazily(
     rb"(?:[A-Za-z*]{3} +[\dxXdD*]{1,2} |[\dxXyY*]{4}[-/][\w*]{2}[-/][\w*]{2}[ T_])?"
     rb"(?!\d\d:\d\d:\d\d)[\dxXhH*#?]{2}:[\dxXmM*#?]{2}:[\dxXsS*#?]{2}(?:[.,+Z-]\S*)?[ \t]+"
 )
-KERNEL = re.compile(rb"[ \t]+" + KERNEL_SAYS)
+KERNEL = compile_lazily(rb"[ \t]+" + KERNEL_SAYS)
 # What a carrier puts in front of any line: quotes, bullets, tables, numbers, names of containers and of speakers.
-MARKS = re.compile(
+MARKS = compile_lazily(
     rb"(?:[ \t>|*+`\"'-]|# (?=[\w-]+\[\d)|\.{3}|\xe2\x80[\x90-\x9f\xa2\xa6\xb9\xba]|\xc2[\xab\xbb\xb7]"
     rb"|\xe2[\x86-\x9f][\x80-\xbf]|\xe3\x89[\x91-\x9f]|\xf0\x9f[\x80-\xbf]{2}|\xef\xb8\x8f"  # arrows, boxes, pictures
     rb"|(?:\[?\d\d?:\d\d(?::\d\d)?\]? )?<[A-Za-z][^\s<>/]{0,40}> "  # who says it in a chat

@@ -1,12 +1,14 @@
 """Parse the names of resources and of their operations as logs and status output write them."""
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 KINDS_OF_SERVICE = ("", "vm", "ct", "pvevm", "service")
 """What Proxmox HA and rgmanager put before a name, which may be a number."""
-OPERATION_KEY = re.compile(r"(.+?)_(?:last_failure|(?:pre|post)_(notify)_[a-z]+|(migrate_to|migrate_from|[a-z-]+))_\d+")
+OPERATION_KEY = compile_lazily(
+    r"(.+?)_(?:last_failure|(?:pre|post)_(notify)_[a-z]+|(migrate_to|migrate_from|[a-z-]+))_\d+"
+)
 # fail-count-RESOURCE[:INSTANCE][#OPERATION_INTERVAL]; releases before 1.1.17 have no operation.
-FAILURE_ATTRIBUTE = re.compile(r"(fail-count|last-failure)-([^#:]+)(?::\d+)?(?:#.+)?")
+FAILURE_ATTRIBUTE = compile_lazily(r"(fail-count|last-failure)-([^#:]+)(?::\d+)?(?:#.+)?")
 
 
 def strip_instance(name: str) -> str:

@@ -7,6 +7,7 @@ from itertools import islice
 from typing import Any
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 
@@ -22,21 +23,21 @@ EARLY_LINES = 50  # every parser looks at so many
 CONTEXT_LINES = 10  # above that record, which may begin there
 SUBSYSTEMS = (b"[TOTEM", b"[QUORUM", b"[KNET", b"[MAIN")
 # A daemon's name in the header of a line, or as the whole value of a cell, a field or an element.
-BEFORE_NAME, BEFORE_VALUE = re.compile(rb"(?<![\w.-])"), re.compile(rb"(?<=[\"',;|\t=:>])|(?<=[,;|:] )")
-AFTER_NAME = re.compile(rb"\[\d|: | +\[\d+\] \(")
-AFTER_VALUE = re.compile(rb"(?:\.service)?(?: ?[\"',;|\t<\r\n]| \S+[:=])")
+BEFORE_NAME, BEFORE_VALUE = compile_lazily(rb"(?<![\w.-])"), compile_lazily(rb"(?<=[\"',;|\t=:>])|(?<=[,;|:] )")
+AFTER_NAME = compile_lazily(rb"\[\d|: | +\[\d+\] \(")
+AFTER_VALUE = compile_lazily(rb"(?:\.service)?(?: ?[\"',;|\t<\r\n]| \S+[:=])")
 HINTS = (
     rb"\[\d{1,9}\]\)?:", rb"\[[A-Za-z]{2,6} *\]", rb"corosync", rb"pacemaker", rb"heartbeat", rb"openais", rb"crmd",
     rb"stonith", rb"\) +(?:notice|info|warning|error)", rb"pve-ha-[cl]rm: ", rb"pmxcfs: ", rb"watchdog-mux: ",
     rb"[\]:\d][ \t]{1,4}" + KERNEL_SAYS, rb"\)[\"']?[,;:|\t][ \"']*(?:ERROR|WARNING|INFO): ",
 )  # fmt: skip
-HINT = re.compile(b"|".join(HINTS))
-ANY_TIME = re.compile(rb"\d(?::\d\d|\d{8}|\.\d{6}\])")  # of the day, since 1970, or since the machine was started
-PAGE = re.compile(
+HINT = compile_lazily(b"|".join(HINTS))
+ANY_TIME = compile_lazily(rb"\d(?::\d\d|\d{8}|\.\d{6}\])")  # of the day, since 1970, or since the machine was started
+PAGE = compile_lazily(
     rb"\s*(?:<\?xml\b[^<>]*>\s*)?<(?:!doctype\s+html|html|head|body|div|p|pre|table|meta)\b", re.IGNORECASE
 )  # how HTML begins
 # Where a record of syslog begins in the middle of a line.
-RECORD = re.compile(
+RECORD = compile_lazily(
     rb"(?<!\n)(?:[\"'], ?u?[\"'])?"
     rb"(?=(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d|(?<!\d)\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)"
     rb"[^\s<\"\\]{0,16} (?:[^\s:\[\]<\"]+ )?[^\s:\[\]<\"]+(?:\[\d+\])?: )"

@@ -1,16 +1,17 @@
 """Every line of a log is parsed, continued or unknown: which are which in a block."""
 
-import re
 from collections.abc import Callable
 from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 SAMPLED = 50  # lines of a block
 MOST_BARE = 20_000  # lines of a megabyte without a usual stamp that are looked at; of made-up files there are more
 SHORTEST_HEADER = 8  # `cib[1]: `
 # A line that begins like this has a header, known or not.
-STAMPED = re.compile(
+STAMPED = compile_lazily(
     rb"[<\[]?(?:[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d|\d{4}[-/]\d\d[-/]\d\d[T _]\d\d:\d\d|\d\d:\d\d:\d\d|\d{9,10}\.\d)"
 )
 Knows = Callable[[bytes, int, int], bool]

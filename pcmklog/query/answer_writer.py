@@ -1,9 +1,9 @@
 """Write the answers of `why` and `check` with the blocks of a document, although they have no report."""
 
-import re
 from collections.abc import Iterable, Sequence
 from typing import cast
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
 from pcmklog.report.blocks.writer import Reader, Writer
@@ -12,7 +12,7 @@ from pcmklog.report.narrative.keys.types import ShortPath
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
 
-KIND_FIRST = re.compile(r"(?:(?:location |ordering |colocation )?constraint|group|resources) ")
+KIND_FIRST = compile_lazily(r"(?:(?:location |ordering |colocation )?constraint|group|resources) ")
 """The nouns with which a reason for a placement can begin, and which are not names."""
 
 

@@ -1,6 +1,5 @@
 """What log lines mean: what they report, whether they are harmless, their known problems, and where they come from."""
 
-import re
 import shutil
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
@@ -9,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pcmklog.bundle import open_bundle
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.ingest.catalog.meanings import describe_line, name_subject
@@ -35,9 +35,9 @@ from pcmklog.store import Row, Store
 from pcmklog.words import COMMAND, full_stop
 
 AGENT_GUIDE = "agents"  # the name under which the guide for AI agents is printed
-RULE_CODE = re.compile(r"[A-Za-z]{2,5}\d{3}")
-AGENT_NAME = re.compile(r"[\w:./@-]+")
-LEVEL = re.compile(r"^\s*(?:emerg|alert|crit|error|warning|notice|info|debug): +")  # before a bare message
+RULE_CODE = compile_lazily(r"[A-Za-z]{2,5}\d{3}")
+AGENT_NAME = compile_lazily(r"[\w:./@-]+")
+LEVEL = compile_lazily(r"^\s*(?:emerg|alert|crit|error|warning|notice|info|debug): +")  # before a bare message
 WIDTH, LABEL_WIDTH = 80, 12
 MAX_NEARBY = 60  # lines on either side, which may confirm a problem or rule it out
 EVENTS = "select line, template, daemon, level, text from raw_event order by line"

@@ -1,12 +1,12 @@
 """What the table of options says about a name, as labelled rows for `pcmklog explain`."""
 
-import re
 from collections.abc import Iterator, Mapping
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.options import Option, Scope, find_options
 
 Row = tuple[str, str]
-SETTING = re.compile(r"(?P<path>[\w.\[\]-]+\.)?(?P<name>[\w#-]+)(?: *= *[\"']?(?P<value>[^\s\"']*)[\"']?)?")
+SETTING = compile_lazily(r"(?P<path>[\w.\[\]-]+\.)?(?P<name>[\w#-]+)(?: *= *[\"']?(?P<value>[^\s\"']*)[\"']?)?")
 SECTIONS: Mapping[str, tuple[Scope, ...]] = {
     "totem": ("totem",),
     "quorum": ("quorum",),

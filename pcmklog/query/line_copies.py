@@ -1,10 +1,11 @@
 """Tell the copies of a message: syslog, the journal and a collector's extracts all have it."""
 
-import re
 from collections import Counter
 from collections.abc import Hashable
 
-TIME_AND_HOST = re.compile(r"(?:[A-Z][a-z]{2} +\d+ |[\d-]{10}T)[\d:.+Z-]+ \S+ (?=\S+: )")
+from pcmklog.common.lazy_regex import compile_lazily
+
+TIME_AND_HOST = compile_lazily(r"(?:[A-Z][a-z]{2} +\d+ |[\d-]{10}T)[\d:.+Z-]+ \S+ (?=\S+: )")
 """What syslog and the journal write differently before the same message."""
 
 

@@ -7,6 +7,7 @@ from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
@@ -75,7 +76,7 @@ where l.pid = ? order by l.node, l.began, l.id
 """
 FINDINGS = "Findings"
 MAX_PID_DIGITS = 10
-ADDRESS = re.compile(r"[\d.]+|[\da-f]*:[\da-f:]+", re.IGNORECASE)
+ADDRESS = compile_lazily(r"[\d.]+|[\da-f]*:[\da-f:]+", re.IGNORECASE)
 # Names stand in keys of operations too: web_start_0.
 ENDING = r"(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
 

@@ -1,8 +1,8 @@
 """Read a single line of an agent or a service without its bundle, for `explain` and for pastes."""
 
-import re
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.meaning_steps import SIGNS, fill_cause, write_step
 from pcmklog.incidents.failures.agent_lines import (
     find_agent_name,
@@ -17,8 +17,10 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.words import full_stop
 
-TAG = re.compile(r"(?P<agent>[\w.-]+)\((?P<resource>[^()\s]+)\)(?:\[\d+\])?:\s+(?:.*?\b(?=(?:ERROR|WARNING|INFO): ))?")
-EXIT_REASON = re.compile(r"(?:exitreason='|ocf-exit-reason:)(?P<text>.*?)(?:',|'$|\\n| \]$|$)")
+TAG = compile_lazily(
+    r"(?P<agent>[\w.-]+)\((?P<resource>[^()\s]+)\)(?:\[\d+\])?:\s+(?:.*?\b(?=(?:ERROR|WARNING|INFO): ))?"
+)
+EXIT_REASON = compile_lazily(r"(?:exitreason='|ocf-exit-reason:)(?P<text>.*?)(?:',|'$|\\n| \]$|$)")
 
 
 class AgentLine(NamedTuple):

@@ -7,13 +7,18 @@ import re
 from collections.abc import Iterator
 from itertools import batched
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 SHELL = "sh"
 LANGUAGE = "[a-z][a-z0-9-]{0,15}"
-OPENING_FENCE = re.compile(rf"```(?:{LANGUAGE})?\n")
-BLOCK = re.compile(rf"(?ms)\n?^(`{{3,}})({LANGUAGE})?\n(.*?)(?:\n\1$\n?|\Z)")
-LIST_MARKER = re.compile(r"^(?:-|(?P<number>\d{1,3})\.) ")  # of an item in an author's text
-TABLE_ROW = re.compile(r"\|.*\|$", re.MULTILINE)  # in an author's text
-STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(rf"`*{OPENING_FENCE.pattern}"), re.compile(r"\n(?:`{3,}|`[^`\n]+`)\Z")
+OPENING_FENCE = compile_lazily(rf"```(?:{LANGUAGE})?\n")
+BLOCK = compile_lazily(rf"(?ms)\n?^(`{{3,}})({LANGUAGE})?\n(.*?)(?:\n\1$\n?|\Z)")
+LIST_MARKER = compile_lazily(r"^(?:-|(?P<number>\d{1,3})\.) ")  # of an item in an author's text
+TABLE_ROW = compile_lazily(r"\|.*\|$", re.MULTILINE)  # in an author's text
+STARTS_WITH_CODE, ENDS_WITH_CODE = (
+    compile_lazily(rf"`*{OPENING_FENCE.pattern}"),
+    compile_lazily(r"\n(?:`{3,}|`[^`\n]+`)\Z"),
+)
 
 
 def fence_code(code: str, language: str = SHELL) -> str:

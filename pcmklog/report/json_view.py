@@ -2,16 +2,16 @@
 
 import json
 import math
-import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from itertools import chain
 from json.encoder import encode_basestring
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.wording import escape_json_controls
 
-LONE_SURROGATE = re.compile("[\ud800-\udfff]")
+LONE_SURROGATE = compile_lazily("[\ud800-\udfff]")
 """What undecodable bytes become; it has no UTF-8 form."""
 
 MANY_ROWS = 100

@@ -1,12 +1,12 @@
 """Name a file of a bundle briefly, and find the files that such a name means."""
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.narrative.keys.types import ShortPath
 
-SEPARATOR = re.compile(r"[/!]")
+SEPARATOR = compile_lazily(r"[/!]")
 GAP = "..."  # stands for some folders
 
 

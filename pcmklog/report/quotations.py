@@ -1,11 +1,11 @@
 """Keep a view in one time zone: quote lines without their timestamps, and say so where a command needs another."""
 
-import re
 import time
 from collections.abc import Iterable
 from html import unescape
 from math import remainder
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.ingest.time.alignment import ZONE_STEP_S
 from pcmklog.parsers.cleanup.copied_lines import repair_characters
@@ -15,16 +15,20 @@ from pcmklog.report.facts import Report
 from pcmklog.words import format_iso
 
 NODE_TIME_REMARK = "The times in the command are the node's local time ({})."
-TIME_ARGUMENT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
-XML_ATTRIBUTE = re.compile(r' ([\w-]+)="([^"]*)"')
-HOST_AND_PROGRAM = re.compile(
+TIME_ARGUMENT = compile_lazily(r"\d{4}-\d\d-\d\d \d\d:\d\d")
+XML_ATTRIBUTE = compile_lazily(r' ([\w-]+)="([^"]*)"')
+HOST_AND_PROGRAM = compile_lazily(
     r" +(?!(?i:error|fatal|warn|warning) )\w[\w.-]* (?P<program>kernel|[^\s\[:]+(?=\[))(?:\[\d+\])?: "
 )
-PID_AND_ROLE = re.compile(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
-PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
-BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
-DETAIL = re.compile(r" \| (?:[\w-]+=|graph action |action \d+$).*")  # what Pacemaker's detail log has for developers
-ROUTINE_LEVEL = re.compile(r"^([\w-]+: )(?:notice|info): ")
+PID_AND_ROLE = compile_lazily(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
+PROCESS_IDS = compile_lazily(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
+BOOKKEEPING = compile_lazily(
+    r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+'
+)  # of a CIB
+DETAIL = compile_lazily(
+    r" \| (?:[\w-]+=|graph action |action \d+$).*"
+)  # what Pacemaker's detail log has for developers
+ROUTINE_LEVEL = compile_lazily(r"^([\w-]+: )(?:notice|info): ")
 
 
 def condense_line(line: str) -> str:

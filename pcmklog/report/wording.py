@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta, tzinfo
 from functools import lru_cache
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
@@ -15,8 +16,8 @@ BEFORE_CHANGES = "Before you change anything"
 UNKNOWN = "–"  # noqa: RUF001 - the dash of tables, meant
 SAFE_CONTROLS = "\n\t"
 PLAIN_BYTES = SAFE_CONTROLS.encode() + bytes(range(ord(" "), ord("~") + 1))
-STRANGE = re.compile(r"[^\t\n -~]")  # what has to be looked at one by one
-UNSEEN = re.compile("[\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]")  # and is no control of JSON
+STRANGE = compile_lazily(r"[^\t\n -~]")  # what has to be looked at one by one
+UNSEEN = compile_lazily("[\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]")  # and is no control of JSON
 HARMFUL = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 """Unicode categories that move a cursor, turn the direction of writing or cannot be seen."""
 

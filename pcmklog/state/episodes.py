@@ -1,13 +1,13 @@
 """Events of one node that follow each other closely are one episode."""
 
-import re
 from collections.abc import Iterable, Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 
-REPEAT_COUNT = re.compile(r" \| repeated (\d{1,9}) times$")
+REPEAT_COUNT = compile_lazily(r" \| repeated (\d{1,9}) times$")
 
 
 def count_repeats(event: Event) -> int:

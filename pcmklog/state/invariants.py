@@ -3,12 +3,12 @@
 What could be compared is counted, what could not says why: silence is no proof.
 """
 
-import re
 from collections.abc import Callable, Iterator
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
@@ -20,7 +20,7 @@ from pcmklog.words import clock, duration
 
 MEMBER_LIST_DELAY_S = 2.0  # seconds in which its list of members follows a ring
 SAME_RING_S = 10.0  # seconds in which two nodes speak of one ring
-UNNAMED = re.compile(r"(^|, )node \d")
+UNNAMED = compile_lazily(r"(^|, )node \d")
 DC_HANDOVER_S = 5.0  # seconds in which one of two DCs may give way
 LAST_LINES_S = 3.0  # seconds in which a fenced node's last words may still come, and clocks differ
 COROSYNC_LOSS_S = 15.0  # seconds in which Pacemaker's daemons find out that Corosync is gone

@@ -1,11 +1,11 @@
 """When something went down: the best estimate, its bounds, and the sign in the logs that it rests on."""
 
-import re
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 
-SPAN = re.compile(r"(\d{1,9}(?:\.\d+)?)(ms|s|m|h)")
+SPAN = compile_lazily(r"(\d{1,9}(?:\.\d+)?)(ms|s|m|h)")
 UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 Sign = Literal[
     "operation",

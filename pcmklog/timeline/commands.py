@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers import daemons
@@ -26,10 +27,10 @@ CLUSTER_WORDS = frozenset({
     "libqb0", "libqb100", "libknet1", "resource-agents", "cluster-glue",
 })  # fmt: skip
 """The names in the cluster's own paths, accounts and packages."""
-PACKAGE_TOOL = re.compile(r"(?:apt(?:-get|itude)?|dpkg|dnf|yum|zypper|rpm)\s")
-NAME = re.compile(r"[a-z0-9]+(?:[-_][a-z0-9]+)*")
-WORD = re.compile(r"[\w.-]+")
-PATH = re.compile(r"/[\w.@+-]+(?:/[\w.@+-]+)+")
+PACKAGE_TOOL = compile_lazily(r"(?:apt(?:-get|itude)?|dpkg|dnf|yum|zypper|rpm)\s")
+NAME = compile_lazily(r"[a-z0-9]+(?:[-_][a-z0-9]+)*")
+WORD = compile_lazily(r"[\w.-]+")
+PATH = compile_lazily(r"/[\w.@+-]+(?:/[\w.@+-]+)+")
 COMMAND_S = 30.0  # from a command to its effect
 PACKAGE_TOOL_S = 1800.0
 

@@ -1,9 +1,9 @@
 """The entries about the cluster software: its starts and stops, and the ends and respawns of its daemons."""
 
-import re
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.model import Event
@@ -22,7 +22,7 @@ SLACK_S = 1.0  # for timestamps of whole seconds
 BOOT_TO_START_S = 300.0
 SAME_FAILURE_S = 10.0
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
-NUMBER = re.compile(r"\d+")
+NUMBER = compile_lazily(r"\d+")
 PLUGIN = "Pacemaker's plugin"
 ENDS_BY_SIGN: dict[str | None, str] = {
     EndSign.ABORT: "daemon-failed",

@@ -66,3 +66,9 @@ def test_all_of_the_package_are_valid():
     patterns = [pattern for module in modules for pattern in find_patterns((*vars(module).values(),))]
     assert len(patterns) > 100
     assert all(one.compiled.pattern == one.pattern for one in patterns)
+
+
+def test_no_module_compiles_an_expression_when_it_is_imported():
+    paths = (path for path in (ROOT / "pcmklog").rglob("*.py") if path.name != "lazy_regex.py")
+    eager = [path.name for path in paths if re.search(r"(?m)^\w+(: .*)? = re\.compile\(", path.read_text("utf-8"))]
+    assert eager == []

@@ -11,7 +11,9 @@ from contextlib import suppress
 from email.message import Message
 from email.parser import BytesHeaderParser
 
-HEADER_END = re.compile(rb"(?m)^(?!From |[!-9;-~]*:|[ \t])(?:\r?\n)?")  # the first line that is no part of a field
+from pcmklog.common.lazy_regex import compile_lazily
+
+HEADER_END = compile_lazily(rb"(?m)^(?!From |[!-9;-~]*:|[ \t])(?:\r?\n)?")  # the first line that is no part of a field
 NOT_BASE64 = bytes(range(256)).translate(None, f"{string.ascii_letters}{string.digits}+/".encode())
 MAX_DEPTH = 100  # of parts in parts, each level of which is searched again
 

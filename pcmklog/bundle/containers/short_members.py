@@ -3,17 +3,17 @@
 Whatever is long, unusual or damaged is left to `tarfile`, which takes several times as long.
 """
 
-import re
 import zlib
 from functools import partial
 
 from pcmklog.bundle.entries import Entry, open_bytes, open_empty_stream
+from pcmklog.common.lazy_regex import compile_lazily
 
 BLOCK = 512
 FILE, SYMLINK, PAX_FIELDS, LONG_NAME = b"0", b"2", b"x", b"L"
-HEADER = re.compile(rb"(?s)(.{100}).{24}([0-7]{11})[\0 ]([0-7]{11})[\0 ]([0-7]{6})\0 ([025xL])(.{100})ustar.{83}\0")
+HEADER = compile_lazily(rb"(?s)(.{100}).{24}([0-7]{11})[\0 ]([0-7]{11})[\0 ]([0-7]{6})\0 ([025xL])(.{100})ustar.{83}\0")
 """Name, size, time, checksum, type and target, where the numbers are octal and the name has no prefix."""
-PAX_FIELD = re.compile(rb"([1-9]\d{0,5}) (?:(path|linkpath)=([ -~]*[ -.0-~])|([acm]time)=(\d{1,12}(?:\.\d+)?))\n")
+PAX_FIELD = compile_lazily(rb"([1-9]\d{0,5}) (?:(path|linkpath)=([ -~]*[ -.0-~])|([acm]time)=(\d{1,12}(?:\.\d+)?))\n")
 CHECKSUM_BLANKS = 7 * ord(" ")  # the field counts as eight blanks, and has one
 
 

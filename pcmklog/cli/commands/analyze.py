@@ -31,6 +31,7 @@ from pcmklog.cli.options import (
 from pcmklog.cli.outputs import is_analysed, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.options import Options
 from pcmklog.report.data.types import Report
@@ -38,7 +39,7 @@ from pcmklog.report.data.types import Report
 if TYPE_CHECKING:
     from pcmklog.report.output.writer import OutputWriter
 
-ARCHIVE = re.compile(
+ARCHIVE = compile_lazily(
     r"(\.(tar|tgz|tbz2?|txz|tzst|zip|7z|rar|log|txt|journal|gz|bz2|xz|zst|lz4|lzo|lzma|Z|part\d+|00[01]))+$",
     re.IGNORECASE,
 )

@@ -12,10 +12,11 @@ from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_nam
 from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, TextOrJson, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import split_moment
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.types import CONFIGURATION
 
-ARCHIVE = re.compile(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
+ARCHIVE = compile_lazily(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
 
 
 @app.command(epilog=TIME_HELP)

@@ -1,6 +1,5 @@
 """`pcmklog transition`: what the scheduler planned, and why."""
 
-import re
 from enum import StrEnum
 from shlex import join
 from typing import Annotated
@@ -12,9 +11,10 @@ from pcmklog.cli.names import complete_name
 from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments, split_moment
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.query.incident_names import PREFIX, names_incident
 
-INPUT = re.compile(r"(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
+INPUT = compile_lazily(r"(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 
 
 class OutputFormat(StrEnum):

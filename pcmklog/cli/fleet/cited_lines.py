@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterable, Sequence
 from typing import TypedDict
 
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.raw_lines import RawLine, iterate_rows
 from pcmklog.query.examined import Examined
 from pcmklog.report.notes.note_types import CheckedCitation
@@ -17,9 +18,9 @@ from pcmklog.state.host.logs.all_lines import read_all_lines
 
 BEFORE_S, AFTER_S = 3600, 60  # how far around an incident lines are searched
 MIN_WORDS, MIN_SHARE = 3, 0.7
-TOKEN = re.compile(r"[\w/]+")
-LETTERS = re.compile(r"[^\W\d_]+")
-DATE = re.compile(r"\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec) +\d")
+TOKEN = compile_lazily(r"[\w/]+")
+LETTERS = compile_lazily(r"[^\W\d_]+")
+DATE = compile_lazily(r"\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec) +\d")
 
 SimilarLines = dict[tuple[str, str], list[str]]
 """By archived bundle and incident, a masked line with its place for each citation that has one like it."""

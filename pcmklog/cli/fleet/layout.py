@@ -3,7 +3,6 @@
 A folder with logs is a node, a folder of nodes is a case, and a folder with archives or several cases is divided.
 """
 
-import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto
@@ -12,19 +11,22 @@ from pathlib import PurePosixPath
 from pcmklog.bundle.files import LOG_OR_CONFIG, SCHEDULER_INPUT
 from pcmklog.bundle.kinds import NAMES, detect_bundle_kind
 from pcmklog.bundle.leftovers import is_os_metadata
+from pcmklog.common.lazy_regex import compile_lazily
 
 NOTES_SUFFIX = ".notes.md"
 COMPRESSED = (".gz", ".bz2", ".xz", ".zst")
 CONTAINERS = (".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip", ".7z", ".rar")
-CLUSTER_LOG = re.compile(
+CLUSTER_LOG = compile_lazily(
     r"(?:messages|syslog|ha-log|ha-debug|cluster-log|(?:corosync|pacemaker|daemon)\.log|journal\w*\.(?:log|txt))(?:[.-].*)?"
 )
 CLUSTER_CONFIG = frozenset({"cib.xml", "corosync.conf", "cluster.conf", "ha.cf"})
 SYSTEM_FOLDERS = (("var", "log"), ("etc", "corosync"), ("etc", "cluster"))
-NODE_PART = re.compile(r"(?i)var|etc|lib|logs?|conf|configs?|corosync|pacemaker|pengine|pe-inputs|cib|journal|blackbox")
+NODE_PART = compile_lazily(
+    r"(?i)var|etc|lib|logs?|conf|configs?|corosync|pacemaker|pengine|pe-inputs|cib|journal|blackbox"
+)
 """Names of folders and archives that are neither a node nor a case."""
-NODE_NAME = re.compile(r"(?i)(?:node|host|server)[-_ ]?(?:\d+|[a-z])")
-CASE_NAME = re.compile(r"(?i)\d+|\d{4,}[-_ ][a-z].*|(?:case|ticket|incident|bug)[-_ #]?\d.*")
+NODE_NAME = compile_lazily(r"(?i)(?:node|host|server)[-_ ]?(?:\d+|[a-z])")
+CASE_NAME = compile_lazily(r"(?i)\d+|\d{4,}[-_ ][a-z].*|(?:case|ticket|incident|bug)[-_ #]?\d.*")
 
 
 class FolderKind(Enum):

@@ -10,12 +10,13 @@ from typing import Literal, NamedTuple
 
 from pcmklog.cli.app import FAILED, print_error
 from pcmklog.cli.serve.tools import Tools
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError, interrupted
 from pcmklog.query.options import Options
 
 PAGE = 20_000  # characters
 NOTHING_FOUND = "Nothing found."
-LINE = re.compile(rf"[^\n]{{0,{PAGE - 1}}}.", re.DOTALL)  # with its line break, or as much as a page holds
+LINE = compile_lazily(rf"[^\n]{{0,{PAGE - 1}}}.", re.DOTALL)  # with its line break, or as much as a page holds
 CANCEL = None  # sent in place of a call
 WITHHELD = "The analysis failed. The reason may have true names, so only the server's standard error has it."
 

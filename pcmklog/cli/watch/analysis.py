@@ -7,7 +7,6 @@ months does not grow.
 import io
 import multiprocessing
 import os
-import re
 import signal
 import tarfile
 import tempfile
@@ -23,6 +22,7 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
 from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping.incidents import Incident
@@ -41,7 +41,7 @@ NICE = 10  # at least: the daemons of the cluster come first
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
 IMPLY_LOSS = frozenset({"FEN603", "FEN604", "FEN606", "ORD109"})  # their titles say that a node is gone
-TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
+TIME_OR_COUNT = compile_lazily(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
 GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 
 

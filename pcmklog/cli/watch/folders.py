@@ -11,14 +11,17 @@ from time import time
 from typing import NamedTuple
 
 from pcmklog.bundle.machine import PLACES
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.rotation import ROTATED
 
 MAX_LOGS = 200  # of one folder that are followed at a time: each is an open file, and is polled every second
 RESCAN_S = 10.0  # between two looks at the logs that are left out
 RESCAN_S_PER_LOG = 0.01  # ... if there are thousands
 ACTIVE_S = 3600.0  # for which a log counts as in use after its last line
-CLUSTER_LOG = re.compile(r"pacemaker|corosync|cluster|messages|syslog|journal|daemon|ha-log|sbd|fence")
-NO_LOG = re.compile(r"(?:^|/)(?:[wb]tmp|lastlog|faillog|fdata.*|README)$|\.(?:gz|bz2|xz|zst|journal~?|xml|bin|db|old)$")
+CLUSTER_LOG = compile_lazily(r"pacemaker|corosync|cluster|messages|syslog|journal|daemon|ha-log|sbd|fence")
+NO_LOG = compile_lazily(
+    r"(?:^|/)(?:[wb]tmp|lastlog|faillog|fdata.*|README)$|\.(?:gz|bz2|xz|zst|journal~?|xml|bin|db|old)$"
+)
 SYSLOG = r"(?!(?:messages|syslog|daemon\.log|kern\.log)$)"  # where there is a journal it has all that these have
 ROOT = Path("/")
 

@@ -12,6 +12,7 @@ from enum import IntEnum
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import COMMANDS, NEW_EDITS, OLD_EDITS, TOOL_WORDS
 from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, LineReader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
@@ -21,7 +22,7 @@ from pcmklog.state.nodes.returns import STATE_KINDS
 
 HEAD = 1 << 16
 CONTEXT_LINES = 60  # before a fault, among which the failed program may have said why
-CHANGE = re.compile(b"|".join(map(re.escape, (*NEW_EDITS, *OLD_EDITS, *COMMANDS, *TOOL_WORDS))))
+CHANGE = compile_lazily(b"|".join(map(re.escape, (*NEW_EDITS, *OLD_EDITS, *COMMANDS, *TOOL_WORDS))))
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.
 ORDINARY = frozenset({
     "attrd.set", "controller.state", "system.load_high", "transition.calculated",
@@ -32,7 +33,7 @@ LOSS_KINDS = frozenset({
     *SUCCESS_KINDS, "fencing.gave_up", "fencing.of_us", "fenced.victim", "controller.remote_lost", "dc.left",
     "heartbeat.node_dead", "totem.left_without_leave",
 })  # fmt: skip
-OWN = re.compile(rb"^[^\[\n]{0,99} (?:pcmklog(?:\[\d+\])?|[\w.-]+\[%d\]): .*\n" % os.getpid(), re.MULTILINE)
+OWN = compile_lazily(rb"^[^\[\n]{0,99} (?:pcmklog(?:\[\d+\])?|[\w.-]+\[%d\]): .*\n" % os.getpid(), re.MULTILINE)
 
 
 class Urgency(IntEnum):

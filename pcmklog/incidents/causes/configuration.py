@@ -1,9 +1,9 @@
 """Where the configuration of a service lies, and how to search and test it."""
 
 import posixpath
-import re
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.footprints import fill_paths
 from pcmklog.incidents.failures.reasons import SPEAKER, list_named_things
 from pcmklog.state.history.change import is_within
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
     from pcmklog.parsers.software.facts import Software
 
-CONFIGURATION_FILE = re.compile(r"(?i)(?:\w+_)?conf(?:ig)?(?:_?file)?")
-LOG_FILE = re.compile(r"(?i)(?:\w+_|err)?log(?:_?file)?")
+CONFIGURATION_FILE = compile_lazily(r"(?i)(?:\w+_)?conf(?:ig)?(?:_?file)?")
+LOG_FILE = compile_lazily(r"(?i)(?:\w+_|err)?log(?:_?file)?")
 ANYWHERE = "/etc"
 SOUGHT = ("host", "address", "path", "word", "port")  # the most telling first
 LOCAL = ("127.0.0.1", "::1", "0.0.0.0", "::", "localhost", "emerg", "alert", "crit", "error", "warn")  # noqa: S104

@@ -1,12 +1,12 @@
 """What the scheduler planned and why, with the result of each action: for `pcmklog transition` and the page."""
 
-import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
@@ -46,11 +46,11 @@ ANEW = 2.0  # seconds after a plan in which the next one without reasons of its 
 EARLY_S = 1.0  # by which the result of an action may seem to come before its plan
 NOTHING, NO_RESULT = "nothing to do", "no result in these logs"
 OK, FAILED = "ok", "failed"
-ABORTED = re.compile(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
-TRIGGERED = re.compile(r"^(?:\w+:\d+ - )?Triggered transition abort \((.*)\) : (.*)")
+ABORTED = compile_lazily(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
+TRIGGERED = compile_lazily(r"^(?:\w+:\d+ - )?Triggered transition abort \((.*)\) : (.*)")
 """The same in old releases."""
-OPERATION = re.compile(r"(\S+_\d+) ")  # at the start of the reason for an abort
-CAUSE = re.compile(r"tag=(\w+), id=([^(,][^,]*)")
+OPERATION = compile_lazily(r"(\S+_\d+) ")  # at the start of the reason for an abort
+CAUSE = compile_lazily(r"tag=(\w+), id=([^(,][^,]*)")
 
 
 @dataclass(frozen=True)

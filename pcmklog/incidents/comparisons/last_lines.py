@@ -5,6 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.comparisons.new import BOOT_MARKS
 from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
 from pcmklog.incidents.failures.concern import RELAYED_TASK, Concern
@@ -24,9 +25,9 @@ MAX_CONTEXT = 2  # usual lines before the first new one
 MAX_COMPARED = 200  # different messages of each run
 ROUNDING_S = 1.0  # some logs have whole seconds
 LAST_MOMENTS_S = 10.0  # before the last line of a lost node
-MENTIONED_PID = re.compile(r"\bpid[ =:]{1,2}(\d+)\b", re.IGNORECASE)
-STOP_BEGINS = re.compile(r"Running stop |Stopping ")
-UNIT_RESULT = re.compile(
+MENTIONED_PID = compile_lazily(r"\bpid[ =:]{1,2}(\d+)\b", re.IGNORECASE)
+STOP_BEGINS = compile_lazily(r"Running stop |Stopping ")
+UNIT_RESULT = compile_lazily(
     r"^Failed to start |Failed with result '(?:exit-code|signal|core-dump)'|code=exited,? status=1(?:/FAILURE)?$"
     r"|entered failed state|^\S+ failed\.$|: Consumed |^Start(?:ing|ed) "
 )

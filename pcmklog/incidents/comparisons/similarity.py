@@ -1,24 +1,24 @@
 """Decide whether two runs of a program logged the same message, and find the value in which the messages differ."""
 
-import re
 from difflib import SequenceMatcher
 from functools import lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.finder import find_timestamp
 
 MAX_COMPARED = 400  # characters of a message
 MAX_PREFIX = 24  # characters before a program's own timestamp, such as its process ID
 LEAST_SIMILARITY = 0.8  # the share of words that two versions of a program keep when they reword a message
 ANY_TIME = 4e9  # only the place of a timestamp matters, not its year
-PROCESS_PREFIX = re.compile(r"^[\]:\s]*(?:(?:[A-Z]{3,4} )?\[(?:[\d:-]+|[pt]id [^]]+)\]:? |\d+(?:#\d+)?:? (?=\D))*")
-WORD = re.compile(r"[a-z]+")
-NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b")
-TOKEN = re.compile(r"[^\s,;()\[\]]+")
-STABLE_VALUE = re.compile(r"\d+\.\d+\.\d|(?<![\w:])/[\w.-]+/|[\w.-]+:\d{2,5}\b(?!:)")
+PROCESS_PREFIX = compile_lazily(r"^[\]:\s]*(?:(?:[A-Z]{3,4} )?\[(?:[\d:-]+|[pt]id [^]]+)\]:? |\d+(?:#\d+)?:? (?=\D))*")
+WORD = compile_lazily(r"[a-z]+")
+NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b")
+TOKEN = compile_lazily(r"[^\s,;()\[\]]+")
+STABLE_VALUE = compile_lazily(r"\d+\.\d+\.\d|(?<![\w:])/[\w.-]+/|[\w.-]+:\d{2,5}\b(?!:)")
 """A version, an address, a path or a host with its port."""
-STABLE_NAME = re.compile(r"(?i)\W*(?:version|release|port|uid|gid|user|group|mode|role|limit|max\w*|format)\b")
+STABLE_NAME = compile_lazily(r"(?i)\W*(?:version|release|port|uid|gid|user|group|mode|role|limit|max\w*|format)\b")
 """The names of values that stay the same from one run to the next, unlike counters and durations."""
-TEMPORARY = re.compile(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}|/pe-[a-z]+-\d|/cib-\d+\.raw")
+TEMPORARY = compile_lazily(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}|/pe-[a-z]+-\d|/cib-\d+\.raw")
 
 
 def strip_prefix(message: str) -> str:

@@ -1,8 +1,8 @@
 """Choose what a line means for a failed resource, and find the parameter that it is about."""
 
-import re
 from collections.abc import Iterable, Mapping
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.line_ties import AGENT, load_vocabulary
 from pcmklog.incidents.failures.reasons import (
@@ -16,10 +16,10 @@ from pcmklog.parsers.software.declarations import find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, list_software
 from pcmklog.parsers.software.meanings import LineMeaning, list_meanings
 
-AGENT_NAME = re.compile(r"^([\w.-]+)\([^()]+\)$|/resource\.d/[\w.-]+/([\w.-]+)")
-VARIABLE = re.compile(r"\bOCF_RESKEY_(\w+)")
-WORD = re.compile(r"[A-Za-z_][\w-]*")
-QUOTED_COMMAND = re.compile(r"""(["'`])[^"'`]*(?:[;&|>$]| -\w)[^"'`]*["'`]""")
+AGENT_NAME = compile_lazily(r"^([\w.-]+)\([^()]+\)$|/resource\.d/[\w.-]+/([\w.-]+)")
+VARIABLE = compile_lazily(r"\bOCF_RESKEY_(\w+)")
+WORD = compile_lazily(r"[A-Za-z_][\w-]*")
+QUOTED_COMMAND = compile_lazily(r"""(["'`])[^"'`]*(?:[;&|>$]| -\w)[^"'`]*["'`]""")
 MIN_OWN_LETTERS = 20
 MAX_SYMPTOM_WORDS = 10  # beside those of a general form
 COMMON_WORDS = frozenset({"name", "file", "state", "config", "type", "binary", "script", "options", "timeout", "log"})

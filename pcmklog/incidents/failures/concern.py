@@ -4,13 +4,13 @@ A class of errors, the meaning of an agent's line and a known problem each read 
 their lines from here.  An objection needs a witness: where the logs show no other run, a line counts as the failure's.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from enum import Enum, auto
 from functools import cached_property
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.agent_lines import is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, load_vocabulary, read_tied_range
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, is_failed_launch, is_unrun_command
@@ -46,7 +46,7 @@ MONITOR_PAUSE_S = 3.0  # the least time without a line between two runs of a rec
 MAX_OUTPUT, USUAL_S = 400, 7 * 86400.0
 OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
 RESULTS = "stage = 'result' and kind <> 'resource.cancelled' and resource = ? and node = ? and ts between ? and ?"
-RELAYED_TASK = re.compile(r"_(?P<task>start|stop|monitor|[a-z]+mote)_(?P<interval>\d+)$")
+RELAYED_TASK = compile_lazily(r"_(?P<task>start|stop|monitor|[a-z]+mote)_(?P<interval>\d+)$")
 OF_WHOLE_SERVICE = (*OF_WHOLE_NODE, "damaged data", "address in use", "address missing")
 """The classes of errors that harm a service whoever met them, and although it went on."""
 

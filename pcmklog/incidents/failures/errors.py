@@ -1,15 +1,15 @@
 """What a failed operation said, and the things that it named."""
 
-import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.reasons import Thing, classify_reason, list_named_things
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.parsers.resource_names import strip_instance
 
-CONNECTING = re.compile(r"(?i)(?<!dis)connect|\bsock(?:et)?\b|unreachable|\bdial\b")
-SERVING = re.compile(r"(?i)\b(?:bind|listen|creat)")  # a server that sets its socket up waits for nobody
+CONNECTING = compile_lazily(r"(?i)(?<!dis)connect|\bsock(?:et)?\b|unreachable|\bdial\b")
+SERVING = compile_lazily(r"(?i)\b(?:bind|listen|creat)")  # a server that sets its socket up waits for nobody
 
 
 class Error(NamedTuple):

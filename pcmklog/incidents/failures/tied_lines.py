@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cache, lru_cache
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.line_ties import (
     AGENT,
@@ -41,9 +42,9 @@ KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
 ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
-FATAL = re.compile(r"(?i)\W?(?:fatal|panic)\b")
-RECORD_START = re.compile(r"\[?\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d[\d.,]*[]|]? ")
-VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
+FATAL = compile_lazily(r"(?i)\W?(?:fatal|panic)\b")
+RECORD_START = compile_lazily(r"\[?\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d[\d.,]*[]|]? ")
+VARIABLE = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 
 
 def read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tuple[LogLine, Tie]]]:

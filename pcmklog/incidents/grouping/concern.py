@@ -1,9 +1,9 @@
 """Decide which entries of an incident's period concern the incident, and which ones only happened at the same time."""
 
-import re
 from collections.abc import Iterable, Iterator
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, list_cited_events
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
@@ -15,7 +15,7 @@ from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry, load_kinds
 
-OPERAND = re.compile(r"(?<![\w./-])[\w.@-]+")  # a word of a command that is not a part of a path
+OPERAND = compile_lazily(r"(?<![\w./-])[\w.@-]+")  # a word of a command that is not a part of a path
 STEPS_TOWARDS_FENCING = ("fencing-decided", "fencing-requested", "fencing-delayed")  # their `peer` is the target
 OF_WHOLE_CLUSTER = ("quorum-lost", "quorum-gained", "device-voted", "dc-changed")
 

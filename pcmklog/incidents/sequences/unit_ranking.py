@@ -10,6 +10,7 @@ from functools import cached_property
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.moves.statements import find_lines
 from pcmklog.incidents.causes.questions import SLACK_S, Case, WhyFailed
@@ -33,16 +34,16 @@ from pcmklog.store import Store
 MAX_RUNS = 4  # good operations that are compared, the nearest first
 QUIET_S = 10.0  # before an operation, in which a program that only answers the resource logs nothing
 STEM_LENGTH = 5
-COMMON_WORDS = re.compile(
+COMMON_WORDS = compile_lazily(
     r"start|stop|fail|error|serv|system|daemon|cluster|exit|time|status|resource|(?:the|for|and|not|with|from|was"
     r"|could|cannot|after|usr|s?bin|lib|var|etc|run|srv|opt|log|ocf|local|info|true|false)$"
 )
-PROVIDER = re.compile(
+PROVIDER = compile_lazily(
     r"(?i)database|\bdb\b|sql|redis|cache|queue|\bmq\b|broker|messag|mesh|licen[cs]|store|vault|token|ident|\bidm|ldap|sssd|kerberos|auth"
     r"|account|director|\block|registr|coordinat|discover|\bapi\b|backend|session|\bhsm\b|provision|config"
 )
 """Words for what services commonly need, in addition to those of `lacks.toml`."""
-HOUSEKEEPING = re.compile(
+HOUSEKEEPING = compile_lazily(
     r"(?i)backup|monitor|metric|exporter|telemetr|statist|inventor|scan|virus|malware|complian|audit|report|update"
     r"|upgrade|patch|clean|prune|rotat|\btrim|motd|banner|shipp|forwarder|collector|snmp|nrpe|zabbix|nagios|sensor"
     r"|\bcpu|power|print|firmware|hardware|\bipmi|\blldp|\bsmart|puppet|\bsalt|\bchef|ansible"

@@ -34,19 +34,20 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pcmklog.common.decoding import decode_part, read_text_file
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.packaged import USER_TOML, check_table, derive_cached
 from pcmklog.common.table_keys import read_user_file, warn_once
 from pcmklog.model import PcmklogError
 
-KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
-HOLE = re.compile(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
-WITHOUT_BLANK = re.compile(r"[^ \t]*[ \t]*")
+KIND = compile_lazily(r"[a-z_]+\.[a-z_0-9]+")
+HOLE = compile_lazily(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
+WITHOUT_BLANK = compile_lazily(r"[^ \t]*[ \t]*")
 # Releases of the product that `from` names first: `1.0.8-1.0.13, 2.0.3, 2.1.7-`; the last may be open.
 VERSION = r"\d+(?:\.\d+)*"
-VERSIONS = re.compile(rf"(?:{VERSION}(?:-{VERSION})?(?:, (?!$)|$))*(?:{VERSION}-)?")
+VERSIONS = compile_lazily(rf"(?:{VERSION}(?:-{VERSION})?(?:, (?!$)|$))*(?:{VERSION}-)?")
 LEVELS = frozenset({"", "emerg", "alert", "crit", "error", "warning", "notice", "info", "debug"})
-BLANKS = re.compile(r"[ \t]{2,}|\t")
-ESCAPED_BLANKS = re.compile(r"(?:\\[ \t])+")
+BLANKS = compile_lazily(r"[ \t]{2,}|\t")
+ESCAPED_BLANKS = compile_lazily(r"(?:\\[ \t])+")
 BLANK = r"(?>(?:[ \t]|#011)+)"
 # Text may hold anything; the shortest run that lets the rest of the template match is taken.
 TYPES = {None: r".*?", "int": r"-?\d+", "word": r"[^ \t]+?"}
@@ -54,7 +55,7 @@ TYPES = {None: r".*?", "int": r"-?\d+", "word": r"[^ \t]+?"}
 TAIL = r"(?>(?:[ \t.\r]|#01[15])*)"
 # `LOGSYS_PERROR`, `crm_perror` and `cl_perror` add the reason to any message: `: No space left on device (28)`.
 REASON = r"(?:: [A-Za-z][^|:]*?\([0-9]+\)[ .\r]*+)?"
-REASONED = re.compile(rb": [A-Za-z][^|:]*\([0-9]+\)[ .]*(?:\||$)")
+REASONED = compile_lazily(rb": [A-Za-z][^|:]*\([0-9]+\)[ .]*(?:\||$)")
 # What these say of text without such a reason, tabs or two blanks in a row: the expression compiles in half the time.
 PLAIN = ((REASON, ""), (BLANK, " "), (TAIL, "[ .]*+"), (r"[ \t]*+", ""), (r"(?<![ \t]) ", " "))
 WORDS, LETTERS = 3, 20  # of a template that no sentence has by chance

@@ -5,8 +5,9 @@ from functools import cache
 from typing import Any
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 
-HOLE = re.compile(r"<[^<>]*>")
+HOLE = compile_lazily(r"<[^<>]*>")
 MIN_OWN_WORDS = 2  # a template with fewer fits lines on any subject
 MAX_CHARS = 1000  # of a line that are searched
 

@@ -4,15 +4,16 @@ import re
 from enum import Enum, auto
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.other_logs import has_only_weak_headers, is_generated_table, is_log_of_other_program
 from pcmklog.ingest.files.source import Source
 
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
 # A redacted copy lists the files that it left out.
-EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
+EXTRACTS = compile_lazily(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
 # sos and supportconfig save the status of all units, each with a few lines that the journal also has.
-UNIT_STATUS = re.compile(r"(?:(?:^|[/!])sos_commands/[^/!]+/|\.txt!)systemctl_status[^/!]*$")
-LOG_NAME = re.compile(
+UNIT_STATUS = compile_lazily(r"(?:(?:^|[/!])sos_commands/[^/!]+/|\.txt!)systemctl_status[^/!]*$")
+LOG_NAME = compile_lazily(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
 

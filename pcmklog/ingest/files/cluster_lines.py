@@ -3,6 +3,7 @@
 import re
 from functools import cache, lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
@@ -10,7 +11,7 @@ from pcmklog.parsers._parts import CLUSTER
 from pcmklog.parsers.sampling import SUBSYSTEMS
 
 SYSTEM_FAMILIES = ("", "system")
-PID = re.compile(rb"\[(?<=\S\[)\d+\]")
+PID = compile_lazily(rb"\[(?<=\S\[)\d+\]")
 # What only the kernel, DLM or Proxmox VE say, whoever copied the line without its program.
 UNSIGNED = (
     "drbd.", "dlm.", "ha.", "pve.watchdog", "kernel.read_only", "kernel.filesystem_withdrawn", "kernel.nic_hung",

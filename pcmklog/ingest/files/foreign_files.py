@@ -4,10 +4,10 @@ Neither a path nor a file shows this on its own, so the decision is made after t
 is set aside stays in the store as plain text, so it can still be shown and searched.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.locations import (
@@ -26,13 +26,15 @@ FOREIGN = "pcmklog skipped this file because it seems to describe another cluste
 SOFTWARE = "pcmklog skipped this file because it is among the tests, examples or documents of a program."
 QUOTED = "pcmklog skipped the log lines in this file because it is a document that only quotes them."
 SEARCHED_LINES = 2000
-WORD = re.compile(r"[\w-]+")
+WORD = compile_lazily(r"[\w-]+")
 # A line that begins with a capital letter and has five words in a row, but no time of day and no field of a log record.
-SENTENCE = re.compile(r"(?!.*(?:\d:\d\d:\d\d|: +\S|\w=))(?:[#>*-]+ |\d+[.)] )?[A-ZÀ-Þ].*?(?:[^\W\d_]+,? ){4}[^\W\d_]")
-TITLE = re.compile(r"(?:#+ )?[A-ZÀ-Þ][\w ,'-]*[:.]?\s*$")
-NODE_STATUS = re.compile(r"Current DC: (?!NONE)|Online: \[|Failed (?:Resource )?Actions:")
+SENTENCE = compile_lazily(
+    r"(?!.*(?:\d:\d\d:\d\d|: +\S|\w=))(?:[#>*-]+ |\d+[.)] )?[A-ZÀ-Þ].*?(?:[^\W\d_]+,? ){4}[^\W\d_]"
+)
+TITLE = compile_lazily(r"(?:#+ )?[A-ZÀ-Þ][\w ,'-]*[:.]?\s*$")
+NODE_STATUS = compile_lazily(r"Current DC: (?!NONE)|Online: \[|Failed (?:Resource )?Actions:")
 MAX_SENTENCE_CHARS = 300  # that are examined
-DOCUMENT_NAME = re.compile(r"\.(?:md|rst|adoc)$|(?:^|/)README[^/]*$")
+DOCUMENT_NAME = compile_lazily(r"\.(?:md|rst|adoc)$|(?:^|/)README[^/]*$")
 MAX_QUOTED_PER_SENTENCE = 10  # lines; a longer log with a few words of introduction is still a log
 FILES = "select id, path, role, format, lines, parsed, first_line, first_local from source order by id"
 # The host names of the machines, and the members that the cluster's configuration lists.

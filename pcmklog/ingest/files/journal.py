@@ -5,7 +5,6 @@
 
 import errno
 import os
-import re
 import subprocess
 import tempfile
 from collections.abc import Generator, Iterator
@@ -14,13 +13,14 @@ from typing import IO, Protocol, cast
 
 from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.files import JOURNAL
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.journal import export
 from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS
 from pcmklog.parsers.transform import Context
 
 CHUNK_BYTES = 1 << 18
 MAX_JOURNAL_BYTES = 8 << 30  # bytes of a journal in an archive, which has to be copied aside
-EMPTY_LINES = re.compile(rb"\n{2,}")
+EMPTY_LINES = compile_lazily(rb"\n{2,}")
 MISSING = (
     "It is a binary journal, and this machine has no journalctl to read it: send what `journalctl -o export` prints."
 )

@@ -4,10 +4,11 @@ The scanner finds them by the way, and notes for each block which of them it has
 have something for it.
 """
 
-import re
 from collections.abc import Iterator
 from enum import IntFlag
 from itertools import chain
+
+from pcmklog.common.lazy_regex import compile_lazily
 
 
 class Marker(IntFlag):
@@ -108,7 +109,7 @@ SECRET_WORDS = (*CAPITALS, *CASELESS)
 REPEATED = range(len(EXACT), len(EXACT) + len(BESIDE_SECRETS) - 1)
 """Numbers of those that tell nothing new in a line that was there before; a private key stands on the next lines."""
 MARKER_BITS = tuple(map(int, (*EXACT.values(), *(Marker.SECRET for _ in CASELESS))))
-PIDS_AND_TIMES = re.compile(rb"\[\d+\]|\d\d:\d\d:\d\d(?:\.\d+)?")  # processes and times in front of equal texts
+PIDS_AND_TIMES = compile_lazily(rb"\[\d+\]|\d\d:\d\d:\d\d(?:\.\d+)?")  # processes and times in front of equal texts
 PIECE_BYTES = 1 << 16  # bytes of a text for which markers are told
 CONTEXT_BYTES = 60  # bytes of a line up to a word that tell whether it was seen
 MAX_LINE_BYTES = 1 << 16

@@ -4,7 +4,6 @@ In a folder of bulk files that is any text without a time of day.  Elsewhere, wh
 `classify_source`.  Most files hold a number or a word that many others hold too, so each content is scanned once.
 """
 
-import re
 from collections.abc import Sequence
 from functools import lru_cache
 from hashlib import blake2b
@@ -12,6 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle.files import BULK_PATH, CIB_HISTORY, describe_file_type
 from pcmklog.bundle.text import is_text_file
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.classify import EXTRACTS, LOG_NAME
 from pcmklog.ingest.files.locations import is_source_code
 from pcmklog.ingest.files.source import LISTING_NAME
@@ -25,17 +25,17 @@ from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.sampling import ANY_TIME
 from pcmklog.parsers.transform import Stage
 
-TELLING_NAME = re.compile(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
+TELLING_NAME = compile_lazily(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
 """In the lower-case name of each file that the classifier knows by its name alone."""
-TELLING_PATH = re.compile(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]configure|ha\.txt")
+TELLING_PATH = compile_lazily(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]configure|ha\.txt")
 """In the path of each other file that it knows without its content."""
-DOCUMENT_MARK = re.compile(rb"<cib|<configuration>|=> \{|Current DC: |: \[ |Quorate: |\0")
-DOCUMENT_START = re.compile(rb"\s*(?:[<{]|\[(?![\w .-]+\]\n))")
+DOCUMENT_MARK = compile_lazily(rb"<cib|<configuration>|=> \{|Current DC: |: \[ |Quorate: |\0")
+DOCUMENT_START = compile_lazily(rb"\s*(?:[<{]|\[(?![\w .-]+\]\n))")
 """A text without times and words of a cluster has nothing to extract, unless one of these two is found."""
-CLOCK = re.compile(rb":\d\d:\d\d|\.\d{6}\]")
-EPOCH = re.compile(rb"(?<![\dx])[1-9]\d{8,9}(?:\.\d{1,6})? \S+ [^\s:]+:")
+CLOCK = compile_lazily(rb":\d\d:\d\d|\.\d{6}\]")
+EPOCH = compile_lazily(rb"(?<![\dx])[1-9]\d{8,9}(?:\.\d{1,6})? \S+ [^\s:]+:")
 """The header of each built-in format with a time has one of these two."""
-ADDRESS = re.compile(rb"\b(?:[\da-f]{2}(?::[\da-f]{2}){5,}|[\da-f]{4}:[\da-f]{2}:[\da-f]{2}\.[0-7])\b")
+ADDRESS = compile_lazily(rb"\b(?:[\da-f]{2}(?::[\da-f]{2}){5,}|[\da-f]{4}:[\da-f]{2}:[\da-f]{2}\.[0-7])\b")
 """That of a network card or a PCI device, which resembles a time of the day."""
 PRINTABLE = b"\t\n" + bytes(range(32, 127))
 MAX_KEPT_BYTES = 8 << 20  # of the contents that are remembered, with ENTRY_BYTES for each

@@ -1,16 +1,16 @@
 """Divide an excerpt into records: what one program said at one time, however many lines it fills."""
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.wrapped_lines import WholeLine
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.parsers.long_messages import find_deciding_line, find_oops_end, list_filler, split_output
 from pcmklog.store import Store, once
 
 RecordKind = Literal["line", "oops", "output"]
-WORD = re.compile(r"\w")
+WORD = compile_lazily(r"\w")
 
 
 class PastedRecord(NamedTuple):

@@ -1,19 +1,18 @@
 """Read what is needed at once of an input of the scheduler; a sosreport has thousands, which differ in few lines."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Setting
 
 ATTRIBUTES = {
-    "execution_date": re.compile(r' execution-date="(\d{9,10})"'),
-    "cib.cib-last-written": re.compile(r' cib-last-written="([^"]{24})"'),
-    "cib.admin_epoch": re.compile(r' admin_epoch="(\d+)"'),
-    "cib.epoch": re.compile(r' epoch="(\d+)"'),
-    "cib.update-origin": re.compile(r' update-origin="([^"]+)"'),
-    "cib.update-client": re.compile(r' update-client="([^"]+)"'),
-    "cib.update-user": re.compile(r' update-user="([^"]+)"'),
+    "execution_date": compile_lazily(r' execution-date="(\d{9,10})"'),
+    "cib.cib-last-written": compile_lazily(r' cib-last-written="([^"]{24})"'),
+    "cib.admin_epoch": compile_lazily(r' admin_epoch="(\d+)"'),
+    "cib.epoch": compile_lazily(r' epoch="(\d+)"'),
+    "cib.update-origin": compile_lazily(r' update-origin="([^"]+)"'),
+    "cib.update-client": compile_lazily(r' update-client="([^"]+)"'),
+    "cib.update-user": compile_lazily(r' update-user="([^"]+)"'),
 }
-TAG = re.compile(rb"\s*(?:<[^<>]*>\s*)?")
+TAG = compile_lazily(rb"\s*(?:<[^<>]*>\s*)?")
 MAX_KNOWN_BYTES = 8 << 20
 
 

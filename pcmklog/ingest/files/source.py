@@ -1,7 +1,6 @@
 """One file of a bundle, opened so that it can be inspected before it is read."""
 
 import io
-import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property, wraps
@@ -10,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib, is_collected_non_log
 from pcmklog.bundle.text import is_text_file
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
@@ -34,7 +34,7 @@ MAX_TEXT_BYTES = 8 << 20
 MAX_COPY_BYTES, MAX_VERDICTS = 1 << 18, 50_000
 PASTE_BYTES = 1 << 20  # of a longer text only the part that looks like configuration is parsed
 # Where collectors keep what `crm configure show` and `pcs config` print.
-LISTING_NAME = re.compile(r"cib\.txt$|pcs[_-]config|crm[_-]configure|(?:^|[/!])ha\.txt")
+LISTING_NAME = compile_lazily(r"cib\.txt$|pcs[_-]config|crm[_-]configure|(?:^|[/!])ha\.txt")
 
 
 class ParsedCib(NamedTuple):

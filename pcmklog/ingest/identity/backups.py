@@ -6,6 +6,7 @@ The settings of a backup get a kind of their own in the table `setting`, so no r
 import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Note
 from pcmklog.parsers.config import is_backup_name
@@ -14,8 +15,8 @@ from pcmklog.store import Query, Row, Store
 FOLDERS = {"corosync.conf": "/etc/corosync/", "cluster.conf": "/etc/cluster/"}
 BACKUP = " backup"
 """Follows the kind of the file."""
-DATED = re.compile(r"\.conf[._-]\d{4}")
-BACKUP_FOLDER = re.compile(r"/(?:backups?|bak|old|orig)/", re.IGNORECASE)
+DATED = compile_lazily(r"\.conf[._-]\d{4}")
+BACKUP_FOLDER = compile_lazily(r"/(?:backups?|bak|old|orig)/", re.IGNORECASE)
 FILES = Query(
     requires="setting:corosync.conf | setting:cluster.conf",
     sql=r"""

@@ -1,8 +1,8 @@
 """Find who wrote a log of which no message is known, by the hosts that its headers name."""
 
-import re
 from collections import Counter
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import daemons, formats, unwrap_blocks
@@ -11,7 +11,7 @@ from pcmklog.parsers.logs import blackbox
 from pcmklog.store import Store
 
 MAX_LINES = 400  # of one source
-AGENT = re.compile(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
+AGENT = compile_lazily(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
 
 
 def count_header_hosts(store: Store) -> dict[int, Counter[str]]:

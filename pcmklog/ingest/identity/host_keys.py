@@ -1,16 +1,16 @@
 """Tell which host names mean one node: `db2` and `db2.example.com` do, unless there is a `db2.example.net` too."""
 
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import combinations
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.store import Store, once
 
 # What syslog-ng adds to the host of a line with `chain-hostnames`: `s_sys@db2/relay.example.com`.
-CHAIN = re.compile(r"^[\w-]+@(?=[\w.-]+(?:/|$))|(?<=[\w.-])/[\w.:-]+$")
-ADDRESS = re.compile(r"[\d.]+|[\da-fA-F:]*:[\da-fA-F:]*")
+CHAIN = compile_lazily(r"^[\w-]+@(?=[\w.-]+(?:/|$))|(?<=[\w.-])/[\w.:-]+$")
+ADDRESS = compile_lazily(r"[\d.]+|[\da-fA-F:]*:[\da-fA-F:]*")
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from pcmklog.bundle.files import BULK_PATH
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.database.store import IS_BULK
@@ -104,13 +105,13 @@ COMMON = frozenset(
     ]
 )
 EMPTY_HOSTS = frozenset({"", "localhost", "localhost.localdomain", "(none)", "linux", "host", "corosync", "last"})
-ROOT = re.compile(
+ROOT = compile_lazily(
     r"(?:sosreport-(?P<sos>[A-Za-z0-9][\w.]*(?:-[A-Za-z][\w.]*|-\d{1,3}(?=-))*?)-\d{4,}|(?:scc|nts)_(?P<scc>[\w.-]+?)_\d{6})"
 )
-NODE_FILE = re.compile(
+NODE_FILE = compile_lazily(
     r"(?:^|/)(?:cib\.xml|cib\.txt|corosync\.conf|sysinfo\.txt|messages|syslog|[\w.-]*\.log|[\w.-]+\.extract\.txt|ha-log\.txt|RUNNING|STOPPED|DC)$"
 )
-CLUSTER_FILE = re.compile(r"(?:^|[/!])(?:cib\.xml|(?:corosync|pacemaker)\.(?:conf|log))$")
+CLUSTER_FILE = compile_lazily(r"(?:^|[/!])(?:cib\.xml|(?:corosync|pacemaker)\.(?:conf|log))$")
 MEMBER_SETTINGS = """
 select distinct source, value as name from setting
 where (file = 'corosync.conf' and regexp_matches(path, '^nodelist\\.node\\[\\d+\\]\\.name$'))

@@ -6,12 +6,12 @@ Distributions take single changes of later releases into older ones, and a node 
 some wordings contradict the others, and the range takes in every release that as many fewer wordings speak for.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.parsers import daemons
 from pcmklog.store import Query, Row, Store
@@ -22,11 +22,11 @@ SUBSYSTEMS = {"pcmk": "pacemaker", "CMAN": "cman"}
 """Corosync's subsystems that belong to another product."""
 # What tells a release, the weakest first: kind, product, and where in the field the release stands.
 VERSION_MESSAGES = (
-    ("controller.version", "pacemaker", "version", re.compile(r"\d+\.\d+\.\d+\S*")),
-    ("corosync.engine_loaded", "pacemaker", "name", re.compile(r"(?<=Pacemaker Cluster Manager )\d[\w.]*")),
-    ("pacemakerd.started", "pacemaker", "version", re.compile(r"\S+")),
-    ("corosync.started", "corosync", "version", re.compile(r"\S+")),
-    ("cman.started", "cman", "version", re.compile(r"\S+")),
+    ("controller.version", "pacemaker", "version", compile_lazily(r"\d+\.\d+\.\d+\S*")),
+    ("corosync.engine_loaded", "pacemaker", "name", compile_lazily(r"(?<=Pacemaker Cluster Manager )\d[\w.]*")),
+    ("pacemakerd.started", "pacemaker", "version", compile_lazily(r"\S+")),
+    ("corosync.started", "corosync", "version", compile_lazily(r"\S+")),
+    ("cman.started", "cman", "version", compile_lazily(r"\S+")),
 )
 WORDINGS = """
 select node, template, daemon, subsystem, min(id) as event

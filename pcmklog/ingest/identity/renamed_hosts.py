@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, permutations
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.identity.host_keys import HostKeys
@@ -46,7 +47,7 @@ MEMBERS = """
 select distinct host, fields->>'node' as name from raw_event
 where kind in ('node.state', 'cpg.member') and host <> '' and (fields->>'node') <> ''
 """
-NODE_NAME = re.compile(r"node\[\d+\]\.name$")
+NODE_NAME = compile_lazily(r"node\[\d+\]\.name$")
 MAX_NAMES = 2  # of one machine; more are those of a central log, or of remote nodes
 
 

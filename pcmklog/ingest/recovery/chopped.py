@@ -11,6 +11,7 @@ from collections import defaultdict
 from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Catalog, Template
 from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, UNNAMED, HeadParser
 from pcmklog.parsers import daemons
@@ -24,9 +25,9 @@ MAX_FOREIGN_LINES = 500  # cut lines of a block up to which those of unknown pro
 KNOWN = 8  # letters at the beginning by which templates are found
 MIN_LETTERS = 12  # letters that have to be there
 SURE = 5  # letters behind a hole by which its end is told
-MAY_LACK = re.compile(r"<(?:reason|rest|details|description|id)>|<result>(?=')")  # a message is sure without them
-NAMES = re.compile(r"<(?:node|target|rsc|by)\b")  # half a name would be another node or resource
-CHANGES = re.compile(r"<(?:joined|left)>")  # without them the message says that nothing changed
+MAY_LACK = compile_lazily(r"<(?:reason|rest|details|description|id)>|<result>(?=')")  # a message is sure without them
+NAMES = compile_lazily(r"<(?:node|target|rsc|by)\b")  # half a name would be another node or resource
+CHANGES = compile_lazily(r"<(?:joined|left)>")  # without them the message says that nothing changed
 CLOSING = b" \t\r\n`"  # what stands behind the last line of a log in a letter
 # What people write behind a line to point at it: `<-- here`, `<<<<`, `  # why?`, an arrow or a star.
 POINTERS = (b"<--", b"<==", b"<<", b"  #", b"  //", b"\xe2\x86\x90", b"\xe2\x98\x85")

@@ -7,13 +7,14 @@ import re
 from collections.abc import Iterable
 from functools import lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Template
 
 HOLES = {"int": rb"-?\d+", "word": rb"[^\s<>%]+?", "": rb"[^\s<>%](?:[^\n<>%]{0,80}?[^\s<>%])??"}
 # What ends a message that may end with anything: the end of a sentence, or a word in another script.
 ENDS = rb"(?=[.,;:!?)\]]*(?:\s*$|[.,;!?)\]]\s)|\s*(?:[\"`\xc2]|\xe2\x80|\xe3\x80[\x81\x82\x8d]|\xef\xbc|\xef\xbd))"
 BEFORE = rb"(?<![\w/.%-])"
-BLANK = re.compile(r"[ \t]+")
+BLANK = compile_lazily(r"[ \t]+")
 
 
 def find_message(line: bytes, templates: Iterable[Template]) -> tuple[int, int] | None:

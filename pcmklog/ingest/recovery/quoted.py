@@ -8,12 +8,12 @@ Since the update Corosync main process was not scheduled for 4987.3 ms on node 2
 They are looked for only where somebody analyses one text that has nothing else to read.
 """
 
-import re
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Template
 from pcmklog.ingest.files.cluster_lines import SYSTEM_FAMILIES, UNSIGNED
 from pcmklog.ingest.recovery import inside
@@ -34,32 +34,36 @@ QUOTES = (
     (b"\xe2\x80\x98", b"\xe2\x80\x99"), (rb"\*\*", rb"\*\*"), (rb"\[I?CODE\]", rb"\[/I?CODE\]"),
     (b"<code>", b"</code>"),
 )  # fmt: skip
-QUOTED = re.compile(b"|".join(rb"(?<!\w)%s([^\n]{%d,400}?)%s(?!\w)" % (begin, SHORTEST, end) for begin, end in QUOTES))
-COLON = re.compile(rb"[\w\x80-\xff)]: +|\xef\xbc\x9a *")
-CATCH_ALL = re.compile(r"[\w' ]{0,10}<what>")  # a template such as "Failed to <what>" fits the errors of any program
+QUOTED = compile_lazily(
+    b"|".join(rb"(?<!\w)%s([^\n]{%d,400}?)%s(?!\w)" % (begin, SHORTEST, end) for begin, end in QUOTES)
+)
+COLON = compile_lazily(rb"[\w\x80-\xff)]: +|\xef\xbc\x9a *")
+CATCH_ALL = compile_lazily(
+    r"[\w' ]{0,10}<what>"
+)  # a template such as "Failed to <what>" fits the errors of any program
 MAX_COLONS = 5
 MOST_LINES = 5  # one in so many is a statement where a program is shown
 FARTHEST = 40  # bytes of marks before a time
-PROGRAM = re.compile(
+PROGRAM = compile_lazily(
     rb"(?P<prog>[A-Za-z][\w.-]*)(?:(?:\[(?P<pid>\d*)\])?:|[ \t]+\[?(?P<pid2>\d{1,7})\]?(?:[ \t]?:|[ \t]+-)?)[ \t]+"
 )
 DRBD = b"drbd: "
-OF_CLUSTER = re.compile(
+OF_CLUSTER = compile_lazily(
     rb"(?i)\b(?:lt-)?(?:corosync|pacemaker|cman|heartbeat|sbd|drbd|dlm|pve-(?:cluster|ha-[cl]rm))\b"
 )
 
 
 # What has placeholders, and what has statements of a program, was never logged.
-PLACEHOLDER = re.compile(rb"%(?:\.?\*)?(?:l{0,2}[diux]|z[du]|s)(?![a-z])|%\(\w+\)|\" ?PRI[dux]")
-STATEMENT = re.compile(
+PLACEHOLDER = compile_lazily(rb"%(?:\.?\*)?(?:l{0,2}[diux]|z[du]|s)(?![a-z])|%\(\w+\)|\" ?PRI[dux]")
+STATEMENT = compile_lazily(
     rb"(?m)^[ \t]*(?:#[ \t]*(?:include|define|ifn?def|endif)\b|/\*|\*/|\}[ \t]*(?:else\b.*)?$"
     rb"|(?:static|return|const|struct|import|def|else)\b.*[;:{(]$|(?:if|for|while|switch) ?\(.*"
     rb"|[^\n]*[\w\])];$)"
 )
 # A host, where no program says who speaks: behind a time any word, without one a name with a number.
-WORD_BEFORE = re.compile(rb"\[?(?P<host>[A-Za-z][\w.-]*)\]?[ \t]*(?::[ \t]|[ \t])[ \t]*")
-COUNT = re.compile(rb"(\d{1,9})(?: ?(?:x|\xc3\x97|times?))?[ \t]+")  # `node1: 1234 Retransmit List`
-BEHIND_TIME = re.compile(rb"[\])]?(?:[ \t:|-]|\xe2\x80[\x93\x94])*")
+WORD_BEFORE = compile_lazily(rb"\[?(?P<host>[A-Za-z][\w.-]*)\]?[ \t]*(?::[ \t]|[ \t])[ \t]*")
+COUNT = compile_lazily(rb"(\d{1,9})(?: ?(?:x|\xc3\x97|times?))?[ \t]+")  # `node1: 1234 Retransmit List`
+BEHIND_TIME = compile_lazily(rb"[\])]?(?:[ \t:|-]|\xe2\x80[\x93\x94])*")
 
 
 class QuotedMessage(NamedTuple):

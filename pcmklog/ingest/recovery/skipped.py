@@ -4,12 +4,12 @@ They guess, and so are only made in short texts.  Only the beginning of a file i
 that an ordinary log hardly has.
 """
 
-import re
 from collections.abc import Iterator
 from itertools import islice
 from typing import cast
 
 from pcmklog.bundle.limits import format_size
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.recovery import chopped
 from pcmklog.ingest.recovery.edited import EditedMessageMatcher
@@ -20,7 +20,7 @@ from pcmklog.parsers.sampling import HEAD, RECORD
 from pcmklog.parsers.sorting import STAMPED
 
 MAX_TRIED_LINES = 20  # for each repair
-TWO_TIMES = re.compile(rb":\d\d:\d\d.*:\d\d:\d\d")
+TWO_TIMES = compile_lazily(rb":\d\d:\d\d.*:\d\d:\d\d")
 
 
 def describe_skipped(line: int, what: str, limit: str) -> str:

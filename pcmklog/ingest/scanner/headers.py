@@ -13,19 +13,20 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import Template
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.parsers import Format, daemons
 from pcmklog.parsers.lead import LEAD, LEVELS
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS
 
-NUMBER = re.compile(rb"\[(\d{1,9})\]")
-FUNCTION = re.compile(rb"(?:[A-Za-z_][\w.@-]*:[ \t]*)?")
+NUMBER = compile_lazily(rb"\[(\d{1,9})\]")
+FUNCTION = compile_lazily(rb"(?:[A-Za-z_][\w.@-]*:[ \t]*)?")
 # A person who asks writes so too: it needs its program.
-GENERIC_TEMPLATE = re.compile(
+GENERIC_TEMPLATE = compile_lazily(
     r"(?i)(?:Unable to|Failed to|Failure to|Could not|Cannot|Can't|Couldn't|Fatal error\.) <\w+>"
 )
-FIRST_WORD = re.compile(rb"\w+ ")
+FIRST_WORD = compile_lazily(rb"\w+ ")
 MAX_CACHED_HEADS = 1 << 16  # of heads that are remembered; a log of a real cluster has some thousand
 SAMPLED_LINES = 16  # of a block, which tell its formats and where its messages begin
 LAST_LINES = 100  # lines at the end of a text that may have its last timestamp

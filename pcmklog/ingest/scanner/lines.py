@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import Catalog, Template, is_plain
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import (
@@ -59,13 +60,13 @@ SEVERE += tuple(b"corosync" + gap + word for gap in (b" ", b"") for word in LEVE
 SEVERE += tuple(b"<%s> " % word for word in (*LEVEL_WORDS[:3], b"err", b"warning"))  # rgmanager until RHEL 5
 SEVERE += (b":emerg :", b":alert :", b":crit  :", b":err   :")  # `dmesg -x`
 SEVERE_LEVELS = frozenset({"emerg", "alert", "crit", "error", "warning"})
-AGENT = re.compile(r"(?P<agent>[\w.-]+)\((?P<rsc>[^()\s]+)\)")  # how a resource agent logs: `apache(web)`
+AGENT = compile_lazily(r"(?P<agent>[\w.-]+)\((?P<rsc>[^()\s]+)\)")  # how a resource agent logs: `apache(web)`
 COMPLAINT = "agent.complained"
 UNEXPLAINED = "log.unexplained"
 # Agents name their functions after operations: `ERROR: pgsql_promote: ...`
-TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
+TASK = compile_lazily(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
 IS_COMMAND = np.array(MARKER_BITS) == Marker.COMMAND
-DIGIT = re.compile(rb"\d")
+DIGIT = compile_lazily(rb"\d")
 MAX_FUNCTION_BYTES = 60
 LONG_LINE_BYTES, MAX_LONG_LINE_HITS = 1 << 16, 32
 MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before

@@ -1,13 +1,13 @@
 """Read the times of many lines of a log quickly: the date and the zone of each day are parsed once."""
 
-import re
 from collections.abc import Callable
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.finder import DAY_S
 
 # A time of day from its first colon on, and all behind it that may belong to the timestamp: AM or PM, zone and year.
-TIME_OF_DAY = re.compile(
+TIME_OF_DAY = compile_lazily(
     rb":(?<=(?<!\d)([01]\d|2[0-3]):)([0-5]\d):([0-5]\d)(?:[.,](\d{1,9}))?(?![.,:]?\d)"
     rb"((?:Z| ?(?:UTC|GMT)?[+-]\d[\d:]*| [A-Z][A-Zh][A-Z]{0,2}\b[.-]?| 20\d\d\b)*)"
 )

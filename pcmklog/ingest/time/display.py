@@ -1,10 +1,10 @@
 """Choose the time zone in which a reader sees and types times: `--display-tz`."""
 
-import re
 from collections import Counter
 from datetime import UTC, datetime, timedelta, tzinfo
 from zoneinfo import ZoneInfo
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.ingest.time.zone_rules import get_offset, list_changes
 from pcmklog.ingest.time.zones import parse_zone
@@ -14,7 +14,7 @@ from pcmklog.words import IN_UTC, NODE_TIME, Zone
 NODE = "node"
 AUTO = "auto"
 """The zone of texts for people unless the user chooses one: the zone on which the nodes agree, and otherwise UTC."""
-ZONE_NAME = re.compile(r"(?!UTC|GMT)[A-Za-z]")
+ZONE_NAME = compile_lazily(r"(?!UTC|GMT)[A-Za-z]")
 
 
 def parse_display_zone(text: str | None) -> Zone:

@@ -3,15 +3,15 @@
 Such a line gets the time of a more precise copy of its message.  Without one, it follows the line above it in its file.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.message_order import SECOND_US, Copies, Intervals, order_messages, split_into_runs
 
-CLOCK = re.compile(r"(?<!\d)\d\d?:\d\d:\d\d(?P<fraction>[.,:]\d)?")
+CLOCK = compile_lazily(r"(?<!\d)\d\d?:\d\d:\d\d(?P<fraction>[.,:]\d)?")
 MAX_CLOCK_END = 80  # characters from the start of a line
 
 

@@ -3,7 +3,6 @@
 Files that logrotate made of one log are one log in their order: none goes on beyond the first line of the next newer.
 """
 
-import re
 from calendar import isleap
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -11,6 +10,7 @@ from datetime import UTC, datetime, timedelta
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store
 
 YEARLESS = 1000  # below, `last_year` counts the turns of the year
@@ -19,7 +19,7 @@ MIN_FILE_TIME_S, MAX_FILE_TIME_S = 86400 * 366.0, 4102444800.0  # times of files
 MAX_GAP_S = 90 * 86400.0  # a log goes on within that time where it was rotated
 LEAP_CYCLE_YEARS = 8  # years without a 29 February are seven at most
 # `.txt` is what supportconfig makes of the suffix of a compression.
-ROTATED = re.compile(
+ROTATED = compile_lazily(
     r"(?P<stem>.+?)(?:\.(?P<number>\d{1,3})|[-.](?P<date>(?:19|20)\d\d-?[01]\d-?[0-3]\d)(?:[-_T]?\d{2,6})?)"
     r"(?:\.(?:gz|bz2|xz|zst|txt))?$"
 )

@@ -3,12 +3,12 @@
 Each line of it names its host, and has the time of that host's clock.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.identity.host_keys import get_host_keys
@@ -19,7 +19,7 @@ from pcmklog.store import Store, once
 if TYPE_CHECKING:
     from pcmklog.ingest.scanner.headers import HeadParser
 
-PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
+PRIORITY = compile_lazily(rb"<\d{1,3}>(?:1 )?")
 MAX_NAME_BYTES = 64  # bytes of a name
 # The hosts of logs with several nodes, and which node each is; a name that several nodes have is that of the log's.
 HOSTS = """

@@ -17,7 +17,6 @@ taken as UTC, until `alignment.py` compares them.
 """
 
 import io
-import re
 import struct
 from collections import Counter
 from collections.abc import Iterable, Mapping
@@ -27,6 +26,7 @@ from functools import cache
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import add_columns, sort_rows
 from pcmklog.ingest.time.line_offsets import save_line_offsets
 from pcmklog.ingest.time.unnamed_zones import MIN_AGREEING_SHARE, Sighting, find_rules
@@ -43,8 +43,8 @@ MIN_APART_S = 60.0  # seconds between the last lines of two logs, so that they b
 EARLIEST_S, LATEST_S = 631152000.0, 2208988800.0  # 1990 and 2040; a clock that shows another year was not set
 MIN_OPERATIONS = 2  # operations that have to agree
 MAX_LOG_DELAY_S = 300.0  # seconds from the time that a line tells to its timestamp
-POSIX_RULES = re.compile(r"(?:[A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[^/]*(?:,.*)?$")
-OFFSET = re.compile(r"(?:UTC|GMT)?(?P<sign>[+-])(?P<hours>\d\d?):?(?P<minutes>\d\d)?$")
+POSIX_RULES = compile_lazily(r"(?:[A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[^/]*(?:,.*)?$")
+OFFSET = compile_lazily(r"(?:UTC|GMT)?(?P<sign>[+-])(?P<hours>\d\d?):?(?P<minutes>\d\d)?$")
 PROOF_WORDINGS = {
     "epoch": "{n} lines with seconds since 1970 prove",
     "history": "{n} operations in the CIB and the log prove",

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from itertools import combinations, islice, pairwise, product
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule, expand_submatches
 from pcmklog.parsers.cib.model import Cib, Colocation, Location, Order, Ticket
@@ -19,7 +20,7 @@ MAX_RELATIONS = 200_000  # of each kind: two sets make the product of their size
 POSIX_CLASSES = {"[:digit:]": "0-9", "[:alpha:]": "A-Za-z", "[:alnum:]": "A-Za-z0-9", "[:lower:]": "a-z"}
 POSIX_CLASSES |= {"[:upper:]": "A-Z"}
 # Python's matcher backtracks: a repeated group, or many repeats in a row, can take it exponential time.
-RISKY_PATTERN = re.compile(r"\)[*+{]|(?:[*+{?].*?){6}|\[:|\[\[")
+RISKY_PATTERN = compile_lazily(r"\)[*+{]|(?:[*+{?].*?){6}|\[:|\[\[")
 
 
 class _Set(NamedTuple):

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import parse_duration_ms, parse_int, parse_score
@@ -27,7 +28,7 @@ DATE_FIELDS = {
     "years": "%Y", "months": "%m", "monthdays": "%d", "hours": "%H", "minutes": "%M", "seconds": "%S",
     "yeardays": "%j", "weekyears": "%G", "weeks": "%V", "weekdays": "%u",
 }  # fmt: skip
-SUBMATCH = re.compile(r"%(\d)")
+SUBMATCH = compile_lazily(r"%(\d)")
 
 
 class Context(NamedTuple):

@@ -10,12 +10,13 @@ or in lower case in every month, or they are names of three letters that `stamps
 import re
 from functools import cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.month_names import load_foreign_months
 from pcmklog.parsers.timestamps.stamps import MONTHS
 
 MARKS = ()  # every block is looked at
 ENDS = 512  # bytes
-STAMP = re.compile(rb"\n[ \t]?([^\s\d]+) +[ 0-3]?\d [ \d]\d:\d\d:\d\d")
+STAMP = compile_lazily(rb"\n[ \t]?([^\s\d]+) +[ 0-3]?\d [ \d]\d:\d\d:\d\d")
 
 
 def clean(block: bytes) -> bytes:

@@ -7,9 +7,11 @@ that line's number, and `GAP` is shown between them.
 import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 MARKS = ()  # a single byte is found at once
 RUN = bytes(16)  # a binary field in the export of a journal has shorter ones
-RUNS = re.compile(rb"\0{%d,}" % len(RUN))
+RUNS = compile_lazily(rb"\0{%d,}" % len(RUN))
 GAP = " [NUL bytes] "
 CUT = "…"
 """Ends the message of a record that a run has cut."""

@@ -3,13 +3,12 @@
 Nov  2 10:15:01 alpha external/ipmi(st-beta)[2112]: ERROR: ipmitool not installed
 """
 
-import re
-
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 
 PLUGINS = packaged.table("pcmklog.parsers.software", "log_names.toml")["tools"]["stonith_plugins"]
 MARKS = tuple(f"{name}(".encode() for name in PLUGINS)
-DEVICE = re.compile(rb"(external/[\w-]+)\([\w.:-]+\)(?=\[\d+\]:)")
+DEVICE = compile_lazily(rb"(external/[\w-]+)\([\w.:-]+\)(?=\[\d+\]:)")
 
 
 def clean(block: bytes) -> bytes:

@@ -1,10 +1,10 @@
 """Remove what controls a terminal from captured text."""
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 # Colours, titles and links of a terminal, its keypad and character sets; and what a carriage return let it write over.
-TERMINAL = re.compile(rb"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|[()][0-9A-Z]|[=>78cDEHM])|\x07")
-OVERWRITTEN = re.compile(rb"(?m)^[^\r\n]*\r(?=[^\r\n])")
+TERMINAL = compile_lazily(rb"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|[()][0-9A-Z]|[=>78cDEHM])|\x07")
+OVERWRITTEN = compile_lazily(rb"(?m)^[^\r\n]*\r(?=[^\r\n])")
 ESCAPE = b"\x1b"
 HARD_BLANK = "\u00a0".encode()
 

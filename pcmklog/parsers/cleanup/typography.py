@@ -9,6 +9,8 @@ corosync\[2112\]: \[TOTEM \] A new                      Markdown escapes its own
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 PLAIN = {
     "\u2018": "'", "\u2019": "'", "\u201c": '"', "\u201d": '"', "\u201e": '"', "\u2013": "-", "\u2014": "--",
     "\u2026": "...", "\u2192": "->", "\u21d2": "=>", "\u200b": "", "\u2060": "", "\ufeff": "", "\u00ad": "",
@@ -16,9 +18,9 @@ PLAIN = {
 }  # fmt: skip
 BYTES = {made.encode(): meant.encode() for made, meant in PLAIN.items()}
 BYTES |= dict.fromkeys((b"&#39;", b"&#039;", b"&#x27;", b"&amp;#39;", b"&amp;#x27;"), b"'")  # a page's, in a ticket
-WIDE = re.compile(rb"\xef(?:\xbc[\x81-\xbf]|\xbd[\x80-\x9e])")
-MARKDOWN, ESCAPED = re.compile(rb"\\\[\d+\\\]:"), re.compile(rb"\\([][_*#<>`|~'])")
-SPLIT = re.compile(rb"(?<=[\w:])``(?=[/:\w])")
+WIDE = compile_lazily(rb"\xef(?:\xbc[\x81-\xbf]|\xbd[\x80-\x9e])")
+MARKDOWN, ESCAPED = compile_lazily(rb"\\\[\d+\\\]:"), compile_lazily(rb"\\([][_*#<>`|~'])")
+SPLIT = compile_lazily(rb"(?<=[\w:])``(?=[/:\w])")
 MARKS = (*BYTES, b"\xef\xbc", b"\xef\xbd", b"\\]:", b"``/", b"``:")
 
 

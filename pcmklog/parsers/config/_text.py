@@ -3,6 +3,8 @@
 import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 LONGEST = 4096
 LONGEST_NAME = 255
 COROSYNC_OBJECTS = (
@@ -10,7 +12,7 @@ COROSYNC_OBJECTS = (
     "internal_configuration", "libccs",
 )  # fmt: skip
 # Copies that editors and packages leave beside the file that is in force.
-COPY = re.compile(
+COPY = compile_lazily(
     r"(?:~|[._-](?:bak|backup|old|orig|save|saved|example|sample|template|rpmnew|rpmsave|rpmorig|dpkg-\w+|ucf-\w+|sw[po]|udpu))"
     r"[\d._-]*$",
     re.IGNORECASE,

@@ -4,16 +4,16 @@ Expat does not recurse and reads nothing but what it is given.  Entities that th
 declaration, so that a small file cannot expand (the "billion laughs").
 """
 
-import re
 from collections.abc import Callable, Sequence
 from typing import NoReturn, Protocol
 from xml.parsers import expat
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError, ConfigResult, Setting
 
 # CIB and cluster.conf nest a dozen deep; beyond that the paths of settings would only grow.
 DEEPEST = 64
-ROOT = re.compile(rb"<([A-Za-z_][\w.-]*)")
+ROOT = compile_lazily(rb"<([A-Za-z_][\w.-]*)")
 BYTE_ORDER_MARK = b"\xef\xbb\xbf"
 PROLOGUE = ((b"<?", b"?>"), (b"<!--", b"-->"), (b"<!", b">"))
 

@@ -16,18 +16,18 @@ Of the probes that found a resource stopped, one for each resource and node, onl
 A file that was cut gives what stands before the cut.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.config._text import COPY, get_file_name
 
 FILE = "cib.xml"
-NAME = re.compile(r"(?:^|[-_.])cib\.xml(?:\.live|\.txt)?$")
+NAME = compile_lazily(r"(?:^|[-_.])cib\.xml(?:\.live|\.txt)?$")
 # Older generations of the CIB, inputs of the scheduler, shadow copies.
-HISTORY = re.compile(r"^(?:cib-\d+\.(?:raw|xml)|pe-(?:input|warn|error)-.*|shadow\..*|.*\.last)$")
+HISTORY = compile_lazily(r"^(?:cib-\d+\.(?:raw|xml)|pe-(?:input|warn|error)-.*|shadow\..*|.*\.last)$")
 MAX_PROBES = 1000
 WRAPPERS = ("group", "clone", "master", "bundle")
 DEFAULTS = {"crm_config": "property", "rsc_defaults": "rsc_default", "op_defaults": "op_default"}
@@ -39,7 +39,7 @@ ATTRIBUTES = {
     "lrm_rsc_op": ("id", "operation", "rc-code", "op-status", "interval", "last-rc-change", "exit-reason"),
 }
 # Of the parameters of resources only those that steer fencing: the others are the user's, and some are passwords.
-PARAMETER = re.compile(r"pcmk_\w+|delay|directory")
+PARAMETER = compile_lazily(r"pcmk_\w+|delay|directory")
 
 
 def wants(path: str, head: bytes) -> bool:

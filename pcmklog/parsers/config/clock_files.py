@@ -11,6 +11,7 @@ gives `date` (`2012-12-14 20:08:33`, local), `timezone`, `utc_offset` (seconds e
 import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
@@ -25,21 +26,21 @@ OFFSETS = {
 }  # fmt: skip
 UTC_ZONES = frozenset({"UTC", "Etc/UTC", "Etc/UCT", "Etc/Zulu", "Zulu", "GMT", "Etc/GMT", "Universal", "Etc/Universal"})
 ZONE = r"(?P<zone>[A-Z][A-Za-z]*(?:[/_+-][A-Za-z0-9]+)*)"
-CTIME = re.compile(
+CTIME = compile_lazily(
     r"(?:(?:Time|Date): )?(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) "
     r"(?P<month>[A-Z][a-z]{2}) +(?P<day>\d{1,2}) (?P<time>\d\d:\d\d:\d\d)"
     r"(?: [AP]M)?(?: (?P<abbreviation>[A-Z]{1,5}|[+-]\d{2,4}))? (?P<year>\d{4})\s*$"
 )
-LOCAL = re.compile(r"\s*Local time: \w{3} (?P<date>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) (?P<abbreviation>\S+)\s*$")
-TIME_ZONE = re.compile(rf"\s*Time ?zone: {ZONE} \(\S+, (?P<offset>[+-]\d{{4}})\)")
-NTP = re.compile(r"\s*(?:System clock synchronized|NTP synchronized): (?P<ntp>yes|no)\s*$")
-LEAP = re.compile(r"Leap status\s*: (?P<leap>\S.*?)\s*$")
-ASSIGNED = re.compile(rf"(?:ZONE|TIMEZONE)=(?P<quote>[\"']?){ZONE}(?P=quote)\s*$")
-ALONE = re.compile(rf"{ZONE}\s*$")
-PEERS = re.compile(r"\s+remote\s+(?:local|refid)\s")
-SELECTED = re.compile(r"\*\S+\s|\^\*")
+LOCAL = compile_lazily(r"\s*Local time: \w{3} (?P<date>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) (?P<abbreviation>\S+)\s*$")
+TIME_ZONE = compile_lazily(rf"\s*Time ?zone: {ZONE} \(\S+, (?P<offset>[+-]\d{{4}})\)")
+NTP = compile_lazily(r"\s*(?:System clock synchronized|NTP synchronized): (?P<ntp>yes|no)\s*$")
+LEAP = compile_lazily(r"Leap status\s*: (?P<leap>\S.*?)\s*$")
+ASSIGNED = compile_lazily(rf"(?:ZONE|TIMEZONE)=(?P<quote>[\"']?){ZONE}(?P=quote)\s*$")
+ALONE = compile_lazily(rf"{ZONE}\s*$")
+PEERS = compile_lazily(r"\s+remote\s+(?:local|refid)\s")
+SELECTED = compile_lazily(r"\*\S+\s|\^\*")
 
-NAME = re.compile(
+NAME = compile_lazily(
     r"^(?:date(?:[-_].*)?|time|timedatectl(?:[-_].*)?|timezone|(?:sysconfig[-_.])?clock"
     r"|chronyc[-_](?:-n_)?(?:tracking|sources).*|ntpq.*)(?:\.txt|\.out)?$"
 )

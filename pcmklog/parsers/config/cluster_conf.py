@@ -9,9 +9,9 @@ gives `cluster.name`, `cluster.cman.two_node` and `cluster.clusternodes.clustern
 number but those that stand once in a cluster.
 """
 
-import re
 from collections import Counter
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.config._text import COPY, get_file_name
@@ -22,7 +22,7 @@ SINGLE = frozenset({
     "cluster", "cman", "multicast", "clusternodes", "fence", "unfence", "fencedevices", "fence_daemon", "fence_xvmd",
     "totem", "logging", "quorumd", "dlm", "gfs_controld", "rm", "failoverdomains", "resources",
 })  # fmt: skip
-NAME = re.compile(r"(?:^|[-_.])cluster\.conf(?:\.txt|\.xml)?$")
+NAME = compile_lazily(r"(?:^|[-_.])cluster\.conf(?:\.txt|\.xml)?$")
 HIDDEN = "(hidden)"
 
 

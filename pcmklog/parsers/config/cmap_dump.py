@@ -8,13 +8,14 @@ Paths are Corosync's own.  Counters of connections and services are left out: th
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import COROSYNC_OBJECTS, is_text, number_lines
 
 FILE = "cmap"
-CMAP = re.compile(r"(?P<path>[\w.:/-]+) \((?:str|flt|dbl|bin|[iu]\d{1,2})\) = (?P<value>.*)$")
-OBJECT = re.compile(rf"(?P<path>compatibility|(?:{'|'.join(COROSYNC_OBJECTS)})\.[^=\s]+)=(?P<value>.*)$")
-COUNTERS = re.compile(r"(?:runtime\.(?:connections|services|blackbox)|stats)\.")
+CMAP = compile_lazily(r"(?P<path>[\w.:/-]+) \((?:str|flt|dbl|bin|[iu]\d{1,2})\) = (?P<value>.*)$")
+OBJECT = compile_lazily(rf"(?P<path>compatibility|(?:{'|'.join(COROSYNC_OBJECTS)})\.[^=\s]+)=(?P<value>.*)$")
+COUNTERS = compile_lazily(r"(?:runtime\.(?:connections|services|blackbox)|stats)\.")
 
 
 def wants(path: str, head: bytes) -> bool:  # noqa: ARG001 - the names of such dumps vary, their content does not

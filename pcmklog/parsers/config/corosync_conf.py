@@ -23,6 +23,7 @@ from collections.abc import Mapping
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config._text import COPY, get_file_name, number_lines
 
@@ -35,21 +36,21 @@ REPEATED = frozenset({
     "altname", "method", "fencedevice",
 })  # fmt: skip
 # uidgid.uid and .gid may stand several times in one section, and all of them count.
-LISTS = re.compile(r"^uidgid\[\d+\]\.")
-KEY = re.compile(r"[A-Za-z_][\w.-]*")
+LISTS = compile_lazily(r"^uidgid\[\d+\]\.")
+KEY = compile_lazily(r"[A-Za-z_][\w.-]*")
 MAX_PATH_LENGTH = 255  # ICMAP_KEYNAME_MAXLEN, corosync/icmap.h
 MAX_LINE_LENGTH = 510  # char line[512] with its line feed, coroparse.c
 MAX_LINES = 20_000  # no file that Corosync reads is nearly as long
 MAX_ERRORS = 20
 
-NAME = re.compile(r"(?:^|[-_.])(?:corosync|openais)\.conf(?:\.txt)?$")
-FOLDER = re.compile(r"(?:^|[/!])(?:service|uidgid)\.d/[^/]+$")
+NAME = compile_lazily(r"(?:^|[-_.])(?:corosync|openais)\.conf(?:\.txt)?$")
+FOLDER = compile_lazily(r"(?:^|[/!])(?:service|uidgid)\.d/[^/]+$")
 SECTIONS = rb"totem|logging|quorum|nodelist|service|uidgid|aisexec|amf|cluster|event|pload|qb|resources|system|nozzle"
-FIRST = re.compile(
+FIRST = compile_lazily(
     rb"(?:\xef\xbb\xbf)?(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*"
     rb"(?:compatibility[ \t]*:|(?:" + SECTIONS + rb")[ \t]*\{[ \t]*\r?(?:\n|\Z))"
 )
-TOTEM = re.compile(rb"^[ \t]*totem[ \t]*\{", re.MULTILINE)
+TOTEM = compile_lazily(rb"^[ \t]*totem[ \t]*\{", re.MULTILINE)
 MARK = b"\xef\xbb\xbf"
 
 

@@ -10,12 +10,13 @@ How a fencing device is reached holds passwords, and is left out.
 import re
 from collections import Counter
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import COPY, get_file_name, is_text, number_lines
 
 FILE = "ha.cf"
-NAME = re.compile(r"(?:^|[-_.])(?:ha\.cf|haresources)(?:\.txt)?$", re.IGNORECASE)
-DIRECTIVE = re.compile(
+NAME = compile_lazily(r"(?:^|[-_.])(?:ha\.cf|haresources)(?:\.txt)?$", re.IGNORECASE)
+DIRECTIVE = compile_lazily(
     rb"(?m)^[ \t]*(keepalive|deadtime|warntime|initdead|auto_failback|udpport|bcast|ucast|mcast|node)[ \t]+\S"
 )
 FEWEST = 4  # of these, where the name does not tell

@@ -5,22 +5,21 @@
 gives `hostname` and `kernel`.
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "hostname"
-NAME = re.compile(
+NAME = compile_lazily(
     r"^(?:etc[-_.])?(?:hostname(?:[-_]-?[fs])?|HOSTNAME|nodename|uname(?:[-_]-?[an])?|hostnamectl(?:[-_]\w+)?|sysstats)"
     r"(?:\.txt|\.out)?$"
 )
 HOST = r"[A-Za-z0-9](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9])?"
-ALONE = re.compile(rf"(?P<hostname>{HOST})\s*$")
-UNAME = re.compile(rf"Linux (?P<hostname>{HOST}) (?P<kernel>\d\S*) ")
-STATIC = re.compile(rf"\s*Static hostname: (?P<hostname>{HOST})\s*$")
-KERNEL = re.compile(r"\s*Kernel: Linux (?P<kernel>\d\S*)\s*$")
-ASKED = re.compile(r"\+ uname -n\s*$")
+ALONE = compile_lazily(rf"(?P<hostname>{HOST})\s*$")
+UNAME = compile_lazily(rf"Linux (?P<hostname>{HOST}) (?P<kernel>\d\S*) ")
+STATIC = compile_lazily(rf"\s*Static hostname: (?P<hostname>{HOST})\s*$")
+KERNEL = compile_lazily(r"\s*Kernel: Linux (?P<kernel>\d\S*)\s*$")
+ASKED = compile_lazily(r"\+ uname -n\s*$")
 # The name is in the first lines or nowhere: behind them `sysstats.txt` goes on with processes and disks.
 MOST_LINES = 20
 

@@ -7,14 +7,13 @@ gives the path `host` with the value `192.0.2.1`, and the same for `host.example
 counts for the resolver; a name that stands twice gives two settings.
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "hosts"
-NAME = re.compile(r"^(?:etc[-_.])?hosts(?:\.txt)?$")
-ADDRESS = re.compile(r"(?=[^\s#]*[.:])[0-9a-fA-F.:]+(?:%\w+)?$")
+NAME = compile_lazily(r"^(?:etc[-_.])?hosts(?:\.txt)?$")
+ADDRESS = compile_lazily(r"(?=[^\s#]*[.:])[0-9a-fA-F.:]+(?:%\w+)?$")
 
 
 def wants(path: str, head: bytes) -> bool:

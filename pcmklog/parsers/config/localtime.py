@@ -4,15 +4,14 @@ The content (RFC 8536, what sosreports have) names no zone, but ends with its ru
 `CET-1CEST,M3.5.0,M10.5.0/3`.  Either is given as `timezone`.
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name
 
 FILE = "clock"
 MAGIC = b"TZif"
-LINK = re.compile(rb"(?:^|/)zoneinfo/(?:posix/|right/)?(?P<zone>[A-Za-z][\w+-]*(?:/[\w+-]+)*)\s*$")
-RULES = re.compile(rb"\n(?P<zone>[A-Za-z<][\x21-\x7e]*)\n$")
+LINK = compile_lazily(rb"(?:^|/)zoneinfo/(?:posix/|right/)?(?P<zone>[A-Za-z][\w+-]*(?:/[\w+-]+)*)\s*$")
+RULES = compile_lazily(rb"\n(?P<zone>[A-Za-z<][\x21-\x7e]*)\n$")
 
 
 def wants(path: str, head: bytes) -> bool:

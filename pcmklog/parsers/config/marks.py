@@ -8,13 +8,14 @@ import re
 from dataclasses import dataclass
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "marks"
-HOST = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}$")
-LISTED = re.compile(r"(?P<id>\d+) (?P<name>[A-Za-z0-9][\w.-]*) ?(?P<state>\w+)?\s*$")
-UUID = re.compile(r"(?:.*[\s:])?(?P<uuid>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s*$")
+HOST = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}$")
+LISTED = compile_lazily(r"(?P<id>\d+) (?P<name>[A-Za-z0-9][\w.-]*) ?(?P<state>\w+)?\s*$")
+UUID = compile_lazily(r"(?:.*[\s:])?(?P<uuid>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s*$")
 LONGEST_MARK = 256
 
 
@@ -84,6 +85,6 @@ PARSERS = (
     MarkerFile("DC", "dc"),
     MarkerFile("RUNNING", "running"),
     MarkerFile("STOPPED", "stopped"),
-    Members(re.compile(r"^(?:members\.txt|crm_node(?:_info|[-_]-?[lp])(?:\.txt)?)$")),
+    Members(compile_lazily(r"^(?:members\.txt|crm_node(?:_info|[-_]-?[lp])(?:\.txt)?)$")),
     Uuid("hb_uuid.txt"),
 )

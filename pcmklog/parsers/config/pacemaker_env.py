@@ -9,14 +9,15 @@ gives `PCMK_logfile`.  The assignments are read and never run: `$(command)` stay
 import re
 import shlex
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config._text import COPY, get_file_name, is_text, number_lines
 
 FILE = "pacemaker.env"
-PLACE = re.compile(r"(?:^|[/!])(?:sysconfig|default)/(?:pacemaker(?:_remote)?|sbd|corosync|cman)$")
-NAME = re.compile(r"(?:sysconfig|default)[-_.](?:pacemaker|sbd|corosync|cman)(?:\.txt)?$|^pacemaker\.env$|^sbd$")
-CONTENT = re.compile(rb"^[ \t]*#?[ \t]*(?:export[ \t]+)?(?:PCMK|SBD|COROSYNC|CMAN)_\w+=", re.MULTILINE)
-ASSIGNMENT = re.compile(r"\s*(?:export\s+)?(?P<name>[A-Za-z_]\w*)=(?P<value>.*)$")
+PLACE = compile_lazily(r"(?:^|[/!])(?:sysconfig|default)/(?:pacemaker(?:_remote)?|sbd|corosync|cman)$")
+NAME = compile_lazily(r"(?:sysconfig|default)[-_.](?:pacemaker|sbd|corosync|cman)(?:\.txt)?$|^pacemaker\.env$|^sbd$")
+CONTENT = compile_lazily(rb"^[ \t]*#?[ \t]*(?:export[ \t]+)?(?:PCMK|SBD|COROSYNC|CMAN)_\w+=", re.MULTILINE)
+ASSIGNMENT = compile_lazily(r"\s*(?:export\s+)?(?P<name>[A-Za-z_]\w*)=(?P<value>.*)$")
 
 
 def wants(path: str, head: bytes) -> bool:

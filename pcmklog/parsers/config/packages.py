@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterable
 from functools import cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
@@ -66,14 +67,14 @@ BANNERS = (
     ("distribution", r"Distribution: (?P<version>\S.*)"),
     ("architecture", r"Architecture: (?P<version>\S.*)"),
 )
-EPOCH = re.compile(r"^\d+:")
-FILES = re.compile(
+EPOCH = compile_lazily(r"^\d+:")
+FILES = compile_lazily(
     r"(?:^|[-_.])"
     r"(?:sysinfo\.txt|rpm\.txt|installed-(?:rpms|debs)|dpkg[-_]-?l.*|rpm[-_].*qa.*|package-data|packages\.txt)$"
 )
-DIFF_HEADER = re.compile(r"(?:---|\+\+\+) (?:\S*/)?(?P<node>[^/\s]+)/sysinfo\.txt(?!\S)")
-DPKG = re.compile(rb"(?:Desired=Unknown/|\|\|/ Name |ii  [a-z0-9])")
-RPM = re.compile(rb"[\w.+-]+-[^-\s]+-[^-\s]+\.(?:" + ARCH.encode() + rb")(?:\s|$)")
+DIFF_HEADER = compile_lazily(r"(?:---|\+\+\+) (?:\S*/)?(?P<node>[^/\s]+)/sysinfo\.txt(?!\S)")
+DPKG = compile_lazily(rb"(?:Desired=Unknown/|\|\|/ Name |ii  [a-z0-9])")
+RPM = compile_lazily(rb"[\w.+-]+-[^-\s]+-[^-\s]+\.(?:" + ARCH.encode() + rb")(?:\s|$)")
 
 
 def wants(path: str, head: bytes) -> bool:

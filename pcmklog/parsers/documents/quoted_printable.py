@@ -6,15 +6,15 @@ g new configuration.
 A line stands where it begins.  In a mail, parts in another encoding stay as they are.
 """
 
-import re
 from collections.abc import Iterator
 from quopri import decodestring
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.transform import Context
 
 WIDEST = 77
-ENCODING = re.compile(rb"(?mi)^content-transfer-encoding:[ \t]*([\w-]+)")
-CODED = re.compile(rb"=(?:[0-9A-F]{2}|\r?\n)")
+ENCODING = compile_lazily(rb"(?mi)^content-transfer-encoding:[ \t]*([\w-]+)")
+CODED = compile_lazily(rb"=(?:[0-9A-F]{2}|\r?\n)")
 MAX_RECORD_LINES = 1000  # lines of one record
 
 

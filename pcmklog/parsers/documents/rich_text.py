@@ -11,11 +11,12 @@ A paragraph stands on the line where its text begins.
 import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.transform import Context
 
 MAX_DOCUMENT_BYTES = 64 << 20  # bytes of one document
 START = rb"{\rtf"
-TOKEN = re.compile(
+TOKEN = compile_lazily(
     rb"\\(?P<word>[a-z]{1,32})(?P<number>-?\d{1,10})?[ ]?|\\'(?P<hex>[0-9a-fA-F]{2})|\\(?P<sign>[^a-z])"
     rb"|(?P<brace>[{}])|(?P<line>\r?\n)|(?P<text>[^\\{}\r\n]+)|\r",
     re.DOTALL,

@@ -9,17 +9,17 @@
 Configuration and status output are XML too, and have parsers of their own.
 """
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.exports.embedded import convert_document
 from pcmklog.parsers.pasted import cib
 from pcmklog.parsers.sampling import HINT, PAGE
 from pcmklog.parsers.transform import Context
 
-BEGINS = re.compile(rb"\s*<(?:\?xml\b|[A-Za-z_][\w.:-]*[\s/>])")
+BEGINS = compile_lazily(rb"\s*<(?:\?xml\b|[A-Za-z_][\w.:-]*[\s/>])")
 OFFICE = b"<text>"
 OWN = frozenset({"cib", "cluster", "crm_mon", "pacemaker-result", "transition_graph", "diff"})
 PARAGRAPHS = frozenset({"p", "h", "li", "pre", "div"})

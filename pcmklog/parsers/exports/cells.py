@@ -5,17 +5,17 @@ Nov  22  10:15:01  alpha  corosync[2112]:  [TOTEM  ]  A          processor  fail
 """
 
 import csv
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
 DELIMITERS = ("\t", ";", ",")
-ONE_BLANK = re.compile(rb"\S \S")
-GAP = re.compile(rb"[ \t]+")
+ONE_BLANK = compile_lazily(rb"\S \S")
+GAP = compile_lazily(rb"[ \t]+")
 MIN_WORDS = 6  # words
 
 

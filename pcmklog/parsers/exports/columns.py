@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.exports.names import format_offset, read_zone, score_name
 from pcmklog.parsers.lead import join_lines
@@ -21,18 +22,18 @@ from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_column_time,
 Row = Mapping[str, bytes]
 SAMPLED_ROWS = 100  # rows
 CACHED_CELLS = 4096  # hosts, programs and levels repeat
-WORDS = re.compile(rb"\S+\s+\S+\s+\S")
-HOST = re.compile(rb"[A-Za-z0-9][\w.-]{0,252}")
+WORDS = compile_lazily(rb"\S+\s+\S+\s+\S")
+HOST = compile_lazily(rb"[A-Za-z0-9][\w.-]{0,252}")
 # `alpha1` or `192.0.2.1`: where no name tells what a column is.
-NAMED_HOST = re.compile(rb"[A-Za-z][\w.-]*\d[\w.-]*|\d+\.\d+\.\d+\.\d+")
-SERIAL = re.compile(rb"[345]\d{4}[.,]\d{4,}")  # 45983.2916
+NAMED_HOST = compile_lazily(rb"[A-Za-z][\w.-]*\d[\w.-]*|\d+\.\d+\.\d+\.\d+")
+SERIAL = compile_lazily(rb"[345]\d{4}[.,]\d{4,}")  # 45983.2916
 SPREADSHEET = datetime(1899, 12, 30, tzinfo=UTC)
-ADDRESS = re.compile(rb"\d+(?:\.\d+)*|[0-9a-f:]+:[0-9a-f:]*")
-PROGRAM = re.compile(rb"(?P<prog>[A-Za-z_][\w./-]*(?:\([^)\s]+\))?)(?:\[(?P<pid>\d+)\])?:?")
-PID_BEHIND = re.compile(rb"\[(?P<pid>\d+)\]:(?=[ \t])")  # cluster-glue's, which is no part of the program
+ADDRESS = compile_lazily(rb"\d+(?:\.\d+)*|[0-9a-f:]+:[0-9a-f:]*")
+PROGRAM = compile_lazily(rb"(?P<prog>[A-Za-z_][\w./-]*(?:\([^)\s]+\))?)(?:\[(?P<pid>\d+)\])?:?")
+PID_BEHIND = compile_lazily(rb"\[(?P<pid>\d+)\]:(?=[ \t])")  # cluster-glue's, which is no part of the program
 UNIT = b".service"
-AGENT = re.compile(rb"[A-Za-z][\w.-]*\((?!pam_)[\w.:-]+\)")
-REMARK = re.compile(rb"[ \t]*\([^()]*\)$")  # of a person, behind the name of a node
+AGENT = compile_lazily(rb"[A-Za-z][\w.-]*\((?!pam_)[\w.:-]+\)")
+REMARK = compile_lazily(rb"[ \t]*\([^()]*\)$")  # of a person, behind the name of a node
 
 
 class Columns(NamedTuple):

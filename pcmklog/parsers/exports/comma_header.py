@@ -5,13 +5,13 @@
 The priority and the facility may be missing, or stand in either order.
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.prechecks import USUAL_STAMP
 from pcmklog.parsers.transform import Context
 
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?m)^(?P<time>(?:%s)[\d.:+Z-]{0,16}), (?:[a-z\d.]{1,20}, ){0,2}(?P<host>[\w.-]{1,255}), "
     rb"(?P<tag>[^\s,:]{1,100}:)," % USUAL_STAMP.pattern
 )

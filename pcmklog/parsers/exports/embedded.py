@@ -1,17 +1,17 @@
 """Take the records or the log lines out of a parsed JSON or XML document."""
 
 import json
-import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports.columns import Row, detect_columns, select_cluster_rows
 from pcmklog.parsers.exports.json_arrays import PIECE_BYTES, split_array
 from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, parse_fields, walk_rows
 from pcmklog.parsers.sampling import HEAD, HINT, RECORD, find_cluster_record
 
 ENCODER = json.JSONEncoder(ensure_ascii=False)
-FIRST_IN_LIST = re.compile(rb'\[ *(\{ *"[^"\n]*")')
+FIRST_IN_LIST = compile_lazily(rb'\[ *(\{ *"[^"\n]*")')
 
 
 def convert_document(document: Any, most: int | None = None) -> bytes | None:

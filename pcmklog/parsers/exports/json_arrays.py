@@ -3,15 +3,15 @@
 It is cut where an object begins as the first one does.  A cut is right if the piece before it is valid JSON.
 """
 
-import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports.objects import parse_json
 
 PIECE_BYTES = 1 << 20
 MIN_PIECE_BYTES = 1 << 18
-FIRST_OBJECT = re.compile(rb'\s*\[(?:[ \t\r]*\n)?([ \t]*\{\s*"[^"\n]*")')
+FIRST_OBJECT = compile_lazily(rb'\s*\[(?:[ \t\r]*\n)?([ \t]*\{\s*"[^"\n]*")')
 
 
 def split_array(blocks: Iterable[bytes], *, at_lines: bool) -> Iterator[tuple[bytes, list[Any] | None]]:

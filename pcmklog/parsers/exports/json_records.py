@@ -11,12 +11,12 @@ a document each record stands on the line of its message.
 """
 
 import json
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import chain
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.json_arrays import MIN_PIECE_BYTES, parse_piece, split_array
 from pcmklog.parsers.exports.objects import (
@@ -35,12 +35,12 @@ from pcmklog.parsers.transform import Context
 
 SAMPLED_RECORDS = 100  # records
 MAX_DOCUMENT_BYTES = 128 << 20  # bytes of one document
-PAIR = re.compile(rb'([\w.@-]{1,60})=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)')
+PAIR = compile_lazily(rb'([\w.@-]{1,60})=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)')
 # Grafana's `logcli`: 2026-11-02T10:15:01+01:00 {host="alpha", unit="corosync.service"} [QUORUM] Members[1]: 1
-LABELS = re.compile(rb'(?P<time>\S+ )?\{(?P<labels>(?:[\w.-]+="(?:[^"\\]|\\.)*"(?:, ?)?)+)\}[ \t]+(?P<line>.*\S)')
-START = re.compile(rb"[ \t\r\n]*[\[{]")
-OBJECT = re.compile(rb'\{(?=[ \t]*")')
-BRACKET = re.compile(rb'"(?:[^"\\]|\\.)*"|[\[\]{}]')
+LABELS = compile_lazily(rb'(?P<time>\S+ )?\{(?P<labels>(?:[\w.-]+="(?:[^"\\]|\\.)*"(?:, ?)?)+)\}[ \t]+(?P<line>.*\S)')
+START = compile_lazily(rb"[ \t\r\n]*[\[{]")
+OBJECT = compile_lazily(rb'\{(?=[ \t]*")')
+BRACKET = compile_lazily(rb'"(?:[^"\\]|\\.)*"|[\[\]{}]')
 LOCATED_BY = 60  # characters of a message
 Row = dict[str, bytes]
 

@@ -8,11 +8,11 @@ ReceivedAt: 2026-11-02 10:15:01
 The record stands on the line of its message.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
 from pcmklog.parsers.records import Finder
@@ -20,9 +20,11 @@ from pcmklog.parsers.sampling import HINT, chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
-FIELD = re.compile(rb"[ \t]*(?:- )?(?P<name>[A-Za-z_@][\w@. -]{0,40}?)[ \t]*(?:: |\| |:$|\|$|= )[ \t]*(?P<value>.*)$")
-QUOTED = re.compile(rb"'(.*)'|\"(.*)\"")
-PARTS = re.compile(rb"[ \t]*(?:[-*=]{3}.*)?$")  # between two records
+FIELD = compile_lazily(
+    rb"[ \t]*(?:- )?(?P<name>[A-Za-z_@][\w@. -]{0,40}?)[ \t]*(?:: |\| |:$|\|$|= )[ \t]*(?P<value>.*)$"
+)
+QUOTED = compile_lazily(rb"'(.*)'|\"(.*)\"")
+PARTS = compile_lazily(rb"[ \t]*(?:[-*=]{3}.*)?$")  # between two records
 SAMPLED_RECORDS = 100  # records
 MIN_COLUMNS = 3  # columns
 

@@ -9,6 +9,7 @@ from datetime import datetime, timedelta, timezone, tzinfo
 from functools import lru_cache
 from zoneinfo import ZoneInfo
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.stamps import ZONES
 
 # What columns are called in Splunk, Graylog, Elastic, Loki, CloudWatch, Azure, journald and rsyslog, the best first.
@@ -26,19 +27,19 @@ NAMES = {
     "level": r"log\.level|log\.syslog\.severity\.name|level|severity|severitylevel|severitytext|priority"
     r"|loglevel|syslog_severity",
 }
-ARRIVAL = re.compile(r"index|ingest|receiv|arriv|created|process", re.IGNORECASE)
+ARRIVAL = compile_lazily(r"index|ingest|receiv|arriv|created|process", re.IGNORECASE)
 MAX_NAME_CHARS = 200
 OFFSET = r"(?P<sign>[+-])(?P<hours>\d\d?)(?::?(?P<minutes>[0-5]\d))?"
 ABBREVIATION = "|".join(name.decode() for name in ZONES)
-REMARK = re.compile(
+REMARK = compile_lazily(
     rf"\s*[\[(](?P<bracketed>.*)[\])]$"
     rf"|(?:[ _]|(?<=[a-z])(?=UTC|Utc))(?P<bare>(?i:UTC|GMT)(?: ?[+-][\d:]+)?|{ABBREVIATION}|[+-][\d:]+|\w+/[\w/-]+)$"
 )
 # The type of a field in Elastic, and in Azure's custom logs.
-TYPE = re.compile(r"(?:\.keyword|\.raw|_[stdgb]|_CF)$")
-FIXED_ZONE = re.compile(rf"(?P<name>{ABBREVIATION})? ?(?:{OFFSET})?")
+TYPE = compile_lazily(r"(?:\.keyword|\.raw|_[stdgb]|_CF)$")
+FIXED_ZONE = compile_lazily(rf"(?P<name>{ABBREVIATION})? ?(?:{OFFSET})?")
 AREAS = ("", "Europe/", "America/", "Asia/", "Australia/", "Africa/", "Pacific/")
-AMERICAN_ZONE = re.compile(r"\b(Pacific|Mountain|Central|Eastern) (?:Standard )?Time\b(?! \((?!US))")
+AMERICAN_ZONE = compile_lazily(r"\b(Pacific|Mountain|Central|Eastern) (?:Standard )?Time\b(?! \((?!US))")
 
 
 @lru_cache(1024)

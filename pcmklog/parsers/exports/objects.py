@@ -5,14 +5,15 @@ r"""Flatten JSON objects into columns, also objects that stand in a cell of a ta
 """
 
 import json
-import re
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 MAX_DEPTH = 12
-LABEL = re.compile(rb'([\w.-]+)="((?:[^"\\]|\\.)*)"')
-ARROW = re.compile(rb'"=>(?=["\[{\d])')
+LABEL = compile_lazily(rb'([\w.-]+)="((?:[^"\\]|\\.)*)"')
+ARROW = compile_lazily(rb'"=>(?=["\[{\d])')
 PAIRED = [(name, said) for name in ("name", "key") for said in ("value", "content")]
 DECODER = json.JSONDecoder(strict=False)  # a tab may have lost its escape
 Row = dict[str, bytes]

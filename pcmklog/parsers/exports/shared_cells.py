@@ -8,16 +8,16 @@ corosync[2112]: [TOTEM ] A processor failed, forming new configuration."
 
 import csv
 import io
-import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HINT, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
-BREAK = re.compile(r"[ \t]*(?:<br ?/?>|;(?=[ \t])|\r?\n)[ \t]*")
-ROW = re.compile(r"[ \t]*\|.*\|[ \t]*\r?$")
-BAR = re.compile(r"(?<!\\)\|")
+BREAK = compile_lazily(r"[ \t]*(?:<br ?/?>|;(?=[ \t])|\r?\n)[ \t]*")
+ROW = compile_lazily(r"[ \t]*\|.*\|[ \t]*\r?$")
+BAR = compile_lazily(r"(?<!\\)\|")
 WIDEST_HEADER = 200  # bytes
 DELIMITERS = ",;\t"
 

@@ -7,6 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
 from pcmklog.parsers.records import Finder
@@ -15,7 +16,7 @@ from pcmklog.parsers.transform import Context
 
 FIELD = rb"(?:^|(?<=[\t ]))([@_A-Za-z][\w.@-]{0,60}):"
 # A browser may add a blank; a message can begin with one.
-NAMED, NAMED_APART = re.compile(FIELD + rb"(?:(?=\S)|(?<=message:))"), re.compile(FIELD + rb"(?= \S)")
+NAMED, NAMED_APART = compile_lazily(FIELD + rb"(?:(?=\S)|(?<=message:))"), compile_lazily(FIELD + rb"(?= \S)")
 ADDED = {b"_index", b"_id", b"_type", b"_score"}  # by Elasticsearch, to each record
 
 

@@ -14,13 +14,13 @@ A record stands on the line where it begins.  A Markdown text has lines around i
 """
 
 import csv
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import dropwhile, groupby
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.names import get_remark, score_name
 from pcmklog.parsers.exports.objects import expand_cells
@@ -30,11 +30,11 @@ from pcmklog.parsers.timestamps.days import describe_ambiguity
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
-VALUE = re.compile(rb"\[\d+\]|: |^\d+$|\S{60}")  # what no name of a column has
+VALUE = compile_lazily(rb"\[\d+\]|: |^\d+$|\S{60}")  # what no name of a column has
 SAMPLED_ROWS = 100  # records
 MAX_RECORD_LINES = 300  # lines of one record
-RULE = re.compile(rb"[ \t]*\|(?:[ \t]*:?-+:?[ \t]*\|)+[ \t]*\r?")  # below the names of columns in Markdown
-BAR = re.compile(rb"(?<!\\)\|")
+RULE = compile_lazily(rb"[ \t]*\|(?:[ \t]*:?-+:?[ \t]*\|)+[ \t]*\r?")  # below the names of columns in Markdown
+BAR = compile_lazily(rb"(?<!\\)\|")
 DELIMITERS = (b"\t", b",", b";", b"|")
 # A reader is made twice as fast from the dialect of another one as from keywords.
 DIALECTS = {one: csv.reader((), delimiter=one.decode(), skipinitialspace=one != b"\t").dialect for one in DELIMITERS}

@@ -6,10 +6,11 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.lead import PRIORITIES, join_lines
 
 DAEMON = 3 << 3  # the facility where the record has none
-LEVEL = re.compile(
+LEVEL = compile_lazily(
     rb"\s*(?:\[|\S*:?\s*(?:EMERG|ALERT|CRIT|ERROR|WARN|emerg|alert|crit|err|error|warning|notice|info|debug)\b)"
 )
 ADDED_LEVEL = b"PRIORITY"  # as the message id: the level before the message is not part of it

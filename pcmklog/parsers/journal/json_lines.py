@@ -7,14 +7,14 @@ A line has room for one record: the marker of a boot takes the place of its firs
 cluster, as a rule the kernel's.
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.journal.fields import Boots, format_boot_marker, format_record, parse_json_record
 from pcmklog.parsers.transform import Context
 
-START = re.compile(rb'(?:data: |\x1e)?\{[ \t]*"')
+START = compile_lazily(rb'(?:data: |\x1e)?\{[ \t]*"')
 
 
 def detect(head: bytes) -> bool:

@@ -8,9 +8,9 @@ r"""`journalctl -o json-pretty`: an object over several lines, a field on each.
 The record stands on the line of its MESSAGE, the first of a boot has a marker on its first line.
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.journal.fields import (
     MAX_RECORD_BYTES,
     RECORD_TOO_LONG,
@@ -21,9 +21,9 @@ from pcmklog.parsers.journal.fields import (
 )
 from pcmklog.parsers.transform import Context
 
-START = re.compile(rb'\{[ \t\r]*\n[ \t]+"[A-Z_]')
-END = re.compile(rb"(?m)^\}[ \t\r]*\n")
-MESSAGE = re.compile(rb'(?m)^[ \t]+"MESSAGE"[ \t]*:')
+START = compile_lazily(rb'\{[ \t\r]*\n[ \t]+"[A-Z_]')
+END = compile_lazily(rb"(?m)^\}[ \t\r]*\n")
+MESSAGE = compile_lazily(rb'(?m)^[ \t]+"MESSAGE"[ \t]*:')
 
 
 def detect(head: bytes) -> bool:

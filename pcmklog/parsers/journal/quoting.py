@@ -3,12 +3,12 @@
 The stored form keeps the priority of each entry, which that output lacks.
 """
 
-import re
 import shlex
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.journal.fields import ADDED_LEVEL
 
-HEADER = re.compile(
+HEADER = compile_lazily(
     r"(?:<\d+>1 )?(?P<time>[\d-]{10}T[\d:.]{15})Z (?P<host>\S+) (?P<program>\S+) (?:(?P<pid>\d+)|-) "
     rf"(?:- - |{ADDED_LEVEL.decode()} - \w+: )"
 )

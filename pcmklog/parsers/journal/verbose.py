@@ -7,18 +7,18 @@ Mon 2026-11-02 10:15:01.123456 UTC [s=1;i=1;b=2;m=3;t=65f3a1b2c3d40;x=4]
 The record stands on the line of its MESSAGE, the first of a boot has a marker on its first line.
 """
 
-import re
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup.boots import MARKER
 from pcmklog.parsers.journal.fields import MAX_RECORD_BYTES, RECORD_TOO_LONG, Boots, format_boot_marker, format_record
 from pcmklog.parsers.transform import Context
 
-FIRST = re.compile(
+FIRST = compile_lazily(
     rb"(?m)^[^\s\d]\S{0,20} \d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)? \S+ \[s=[0-9a-f]+;[^\]\n]*\bt=([0-9a-f]{1,15});"
 )
-FIELD = re.compile(rb"[ \t]+([A-Z_][A-Z0-9_]*)=(.*)")
+FIELD = compile_lazily(rb"[ \t]+([A-Z_][A-Z0-9_]*)=(.*)")
 
 
 def detect(head: bytes) -> bool:

@@ -7,10 +7,10 @@ Starting Corosync Cluster Engine (corosync): [FAILED]
 Waiting for corosync services to unload:....[  OK  ]
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "console-init"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"\r?(?:   )?(?=(?:Starting|Stopping|Waiting for|Signaling|Checking|Loading|Unloading|Mounting|Unmounting|Joining"
     rb"|Leaving|Enabling|Disabling|Shutting down|Unfencing|Killing|Setting|Tuning) [^\n:\[]{3,60}"
     rb"(?:\.\.\.|:|[ \r]*\[ *(?:OK|FAILED|WARNING|PASSED) *\]))"

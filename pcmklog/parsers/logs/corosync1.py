@@ -5,10 +5,10 @@ corosync [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provid
 Nov 02 10:15:01 corosync [pcmk  ] info: spawn_child: Forked child 2143 for process cib
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "corosync1"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?:(?P<ts>[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d) )?(?P<prog>corosync|aisexec|openais) (?=\[[A-Za-z0-9_ ]{1,6}\])"
 )
 STAMP = "bsd"

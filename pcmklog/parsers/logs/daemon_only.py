@@ -4,10 +4,10 @@ pengine[6132]:   notice: process_pe_message: Calculated Transition 7
 pacemaker-controld[2306]:  notice: State transition S_STARTING -> S_PENDING
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "daemon-only"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?P<prog>corosync|pacemakerd|pacemaker-(?:based|fenced|execd|attrd|schedulerd|controld|remoted)|cib|stonith-ng|stonithd|lrmd"
     rb"|attrd|pengine|crmd|fenced|dlm_controld|sbd)\[(?P<pid>\d+)\]:(?=[ \tA-Za-z])(?! +\d{4}/)"
 )

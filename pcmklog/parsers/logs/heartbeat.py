@@ -5,10 +5,10 @@ crmd: [2306]: 2010/11/02_10:15:01 info: do_state_transition: State transition S_
 mach_down(default)[2306]:	2010/11/02_10:15:01 info: Taking over resource group 192.0.2.10
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "heartbeat"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?P<prog>[\w.-]+?(?:\([\w.:-]+\))?)(?:\[(?P<pid>\d+)\])?:(?: \[(?P<pid2>\d+)\]:)?[ \t]+"
     rb"(?P<ts>\d{4}/\d\d/\d\d_\d\d:\d\d:\d\d)(?=[ \t])"
 )

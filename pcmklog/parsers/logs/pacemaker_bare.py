@@ -3,9 +3,9 @@
 Set r/w permissions for uid=189, gid=189 on /var/log/pacemaker/pacemaker.log
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "pacemaker-bare"
-HEADER = re.compile(rb"(?=(?:Set|Could not set) r/w permissions for uid=\d+, gid=\d+ on )")
+HEADER = compile_lazily(rb"(?=(?:Set|Could not set) r/w permissions for uid=\d+, gid=\d+ on )")
 STAMP = "none"
 ORDER = 86

@@ -1,14 +1,14 @@
 """Take log lines out of the JSON that Ansible prints for a task."""
 
 import json
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports.embedded import find_log_strings
 from pcmklog.parsers.sampling import has_cluster_hint
 from pcmklog.parsers.transform import Context
 
-ANSWER = re.compile(r"(?m)^[^\n{]{1,200}=> (?=\{)")  # `ok: [alpha] => {"stdout": "...` of Ansible
+ANSWER = compile_lazily(r"(?m)^[^\n{]{1,200}=> (?=\{)")  # `ok: [alpha] => {"stdout": "...` of Ansible
 
 
 def detect(head: bytes) -> bool:

@@ -11,22 +11,23 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.pasted.carriers import CARRIER, compile_prefix
 from pcmklog.parsers.sorting import STAMPED
 
 INSIDE = rb"""(?>(?:[^"'<>]++|"[^"]*+"|'[^']*+')*)"""
-TAG = re.compile(rb"</?[A-Za-z_]" + INSIDE + rb">")
+TAG = compile_lazily(rb"</?[A-Za-z_]" + INSIDE + rb">")
 UNFINISHED = rb"(?P<unfinished></?(?:[A-Za-z_].*)?$)"
-PIECE = re.compile(TAG.pattern + rb"|" + UNFINISHED)
-UP_TO_OPEN_VALUE = re.compile(rb"<" + INSIDE)
-BEGINS_TAG = re.compile(rb"[ \t]*</?[a-z]")
-BEGINS_ATTRIBUTE = re.compile(rb"[\w:-]+=")
-COMMENT = re.compile(rb"<!--.*?(?:-->|\Z)", re.DOTALL)
-QUOTED = re.compile(rb"[ \t]*(?:> ?)+(?=[ \t]*\S)")
-LEFT_OUT = re.compile(rb"\.\.\.|\xe2\x80\xa6|\b(?:snip|snipped|truncated|omitted)\b", re.IGNORECASE)
-UNESCAPED = re.compile(rb"(?<=.)<|&(?!#?\w+;)")  # somebody wrote value="<removed>"
+PIECE = compile_lazily(TAG.pattern + rb"|" + UNFINISHED)
+UP_TO_OPEN_VALUE = compile_lazily(rb"<" + INSIDE)
+BEGINS_TAG = compile_lazily(rb"[ \t]*</?[a-z]")
+BEGINS_ATTRIBUTE = compile_lazily(rb"[\w:-]+=")
+COMMENT = compile_lazily(rb"<!--.*?(?:-->|\Z)", re.DOTALL)
+QUOTED = compile_lazily(rb"[ \t]*(?:> ?)+(?=[ \t]*\S)")
+LEFT_OUT = compile_lazily(rb"\.\.\.|\xe2\x80\xa6|\b(?:snip|snipped|truncated|omitted)\b", re.IGNORECASE)
+UNESCAPED = compile_lazily(rb"(?<=.)<|&(?!#?\w+;)")  # somebody wrote value="<removed>"
 # All other attributes of a CIB are names and numbers, which have no blanks.
-FREE_TEXT = re.compile(
+FREE_TEXT = compile_lazily(
     rb"\s(?:value|description|exit-reason|cib-last-written|start|end|options|run-command|op-[a-z]+-(?:params|restart))=$"
 )
 MAX_TAG_LINES = 200

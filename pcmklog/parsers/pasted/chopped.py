@@ -7,9 +7,9 @@ One mark stands for all of them then; `ingest/recovery/chopped.py` completes the
 Without a mark lines were cut where many different ones are as wide as the widest.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
@@ -17,7 +17,7 @@ MARKS = (b">", b"...", b"\xe2\x80\xa6")
 CUT = b"\x1a"  # in no text, unlike points
 MIN_WIDTH = 60
 TAIL = 20  # bytes
-LETTERS = re.compile(rb"[^A-Za-z]+")
+LETTERS = compile_lazily(rb"[^A-Za-z]+")
 MANY = 3  # lines of one width that end with different words; at least one of FEW has to be so wide
 FEW = 4
 

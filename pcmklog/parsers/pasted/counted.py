@@ -10,12 +10,13 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.sampling import has_cluster_hint, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
-COUNT = re.compile(rb"[ \t]*(\d{1,9}) (?=[^\s\d-])([^\r\n]*)")  # `1 - ` begins a header of RFC 5424
-PADDED = re.compile(rb"(?=.{7} )[ ]+\d+ ")
+COUNT = compile_lazily(rb"[ \t]*(\d{1,9}) (?=[^\s\d-])([^\r\n]*)")  # `1 - ` begins a header of RFC 5424
+PADDED = compile_lazily(rb"(?=.{7} )[ ]+\d+ ")
 
 
 def detect(head: bytes) -> bool:

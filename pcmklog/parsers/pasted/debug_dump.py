@@ -6,13 +6,13 @@
 The daemon is the one that says that it started, or whose process group is joined; a dump that does neither is left.
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.transform import Context
 
-LINE = re.compile(rb"(?m)^(\d{9,10}) (?=\S)")
-DAEMON = re.compile(
+LINE = compile_lazily(rb"(?m)^(\d{9,10}) (?=\S)")
+DAEMON = compile_lazily(
     rb"(?m)^\d{9,10} (?:(fenced|dlm_controld|gfs_controld|groupd|qdiskd) \d\S* started"
     rb"|cpg_join (fenced|dlm|gfs):|(?:cpg_mcast|daemon cpg)\w* (fenced|dlm|gfs)\b)"
 )

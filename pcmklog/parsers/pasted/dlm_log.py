@@ -6,13 +6,13 @@ Other programs write a number behind the time too, so one line has to be a messa
 Source: dlm, dlm_controld/logging.c.
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.transform import Context
 
-HEADER = re.compile(rb"(?m)^([A-Z][a-z]{2} [0-3]\d \d\d:\d\d:\d\d) \d{1,10} ")
-OWN_LINE = re.compile(
+HEADER = compile_lazily(rb"(?m)^([A-Z][a-z]{2} [0-3]\d \d\d:\d\d:\d\d) \d{1,10} ")
+OWN_LINE = compile_lazily(
     HEADER.pattern + rb"(?:dlm_controld \d\S* started|fence (?:request|result|status) \d|\S+ wait for fencing"
     rb"|daemon node \d+ stateful merge|tell corosync to remove nodeid |process_cluster quorum_dispatch "
     rb"|abandoned lockspace |shutdown ignored, active lockspaces)"

@@ -9,15 +9,16 @@ line feeds are written as escapes.
 import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.documents.html_text import break_paragraphs
 from pcmklog.parsers.sampling import PAGE
 from pcmklog.parsers.transform import Context
 
 MANY = 4  # headings on a line: `pcs status` itself puts two there
 ESCAPES = {b"\\n": b"\n", b"\\t": b"\t", b'\\"': b'"', b"\\'": b"'"}
-TAG = re.compile(rb"<(?:br|p|/p|li|td)\b", re.IGNORECASE)
-END = re.compile(rb"[\"'][\s)\]}]*$")  # of a string and of what holds it
-HEADING = re.compile(
+TAG = compile_lazily(rb"<(?:br|p|/p|li|td)\b", re.IGNORECASE)
+END = compile_lazily(rb"[\"'][\s)\]}]*$")  # of a string and of what holds it
+HEADING = compile_lazily(
     rb"(?<=[^\s*])[ \t]+(?=(?:\* )?(?:Cluster name: |Cluster Summary:|Stack: \w|Current DC: |Last (?:updated|change): "
     rb"|Node List:|Online: \[|OFFLINE: \[|(?:Remote|Guest)Online: \[|Full [Ll]ist of [Rr]esources:"
     rb"|Failed (?:Resource |Fencing )?[Aa]ctions:|(?:Daemon|PCSD) Status:|Migration Summary:|Fencing History:"
@@ -26,7 +27,7 @@ HEADING = re.compile(
     rb"|Ring ID: |Quorate: |(?:Expected|Total) votes: |Highest expected: |Quorum: +\d|Flags: ))"
 )
 OPERATION = rb"(?:\d+\w+-interval )?(?:start|stop|monitor|promote|demote|migrate_(?:to|from)|probe) on \S+ returned '"
-ENTRY = re.compile(
+ENTRY = compile_lazily(
     rb"(?<=[^\s*])[ \t]+(?=(?:\* )?(?:[\w.:-]+ "
     + OPERATION
     + rb"|(?:Resource Group|Clone Set|Master/Slave Set): \S|Node \S+(?: \(\d+\))?: [A-Za-z]"

@@ -4,16 +4,18 @@ Common labels: {"host":"alpha","job":"systemd-journal"}          an export of Gr
 [root@alpha ~]# journalctl --no-hostname -u corosync             the prompt of a terminal
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
-LABELS = re.compile(rb"(?im)^[^\w\n]{0,4}common labels:(.*)$")
+LABELS = compile_lazily(rb"(?im)^[^\w\n]{0,4}common labels:(.*)$")
 HOST = rb"(?P<host>[A-Za-z0-9][\w.-]*)"
-LABEL = re.compile(rb"(?i)(?<![\w.-])(?:_?host(?:_?name)?|nodename|node|instance)\"?[:=][ ]?\"?" + HOST)
-PROMPT = re.compile(
+LABEL = compile_lazily(rb"(?i)(?<![\w.-])(?:_?host(?:_?name)?|nodename|node|instance)\"?[:=][ ]?\"?" + HOST)
+PROMPT = compile_lazily(
     rb"(?m)^[ \t]*(?:\[?[\w.-]+@" + HOST + rb"[^\]#$\n]{0,80}\]?[ ]?[#$]|(?P<suse>[A-Za-z][\w.-]*):\S* ?#)"
     rb"[ \t]+(?P<command>[^\n]+)$"
 )
-OWN_LOG = re.compile(rb"(?:sudo )?(?:journalctl\b(?!.* (?:--file|--directory|--merge|-D|-m)\b)|(?!ssh ).*[ ]/var/log/)")
+OWN_LOG = compile_lazily(
+    rb"(?:sudo )?(?:journalctl\b(?!.* (?:--file|--directory|--merge|-D|-m)\b)|(?!ssh ).*[ ]/var/log/)"
+)
 
 
 def find_host(head: bytes) -> bytes:

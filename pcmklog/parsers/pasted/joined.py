@@ -1,17 +1,17 @@
 """Divide the lines of a short paste that hold two or more records, whatever their headers."""
 
-import re
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HEAD, PAGE, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 MAX_LINES = 50
 SHORT = 100  # bytes of a line in so few that holds two records
-BETWEEN = re.compile(rb"(?:[ \t]|<br ?/?>|[|;,])+$")  # two records
-STRING = re.compile(rb"[ \t]*b?(?P<quote>[\"'])(?P<text>.*)(?P=quote)[ \t,;]*\r?")
+BETWEEN = compile_lazily(rb"(?:[ \t]|<br ?/?>|[|;,])+$")  # two records
+STRING = compile_lazily(rb"[ \t]*b?(?P<quote>[\"'])(?P<text>.*)(?P=quote)[ \t,;]*\r?")
 
 
 def detect(head: bytes) -> bool:

@@ -10,13 +10,14 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import status
 from pcmklog.parsers.transform import Context
 
 BORDERS = ("\u2502", "|")  # of tmux and screen, and where the terminal has no lines to draw
 SAMPLED = 200  # lines
 MIN_WIDTH = 30  # letters
-RECORD = re.compile(
+RECORD = compile_lazily(
     r"\s*(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d|\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)\S{0,16}"
     r" \S+ \S+:? "
 )

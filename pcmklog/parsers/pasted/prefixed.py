@@ -16,6 +16,7 @@ from collections.abc import Iterator, Sequence
 from string import ascii_letters, digits
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import ANY_DAY, Finder, FoundRecord
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import Time, parse_time
@@ -23,26 +24,26 @@ from pcmklog.parsers.transform import Context
 
 UNTIMED = Time(0, 0, 0, b"", b"", None, 0)
 QUOTES = (b'"', b"'", b"`", b"\xe2\x80\x9c", b"\xe2\x80\x9e", b"\xe2\x80\x98", b"\xc2\xab")
-ENDING = re.compile(
+ENDING = compile_lazily(
     rb"(?:[ \t]*(?:</?(?:br|p|div|li|td|tr|span|pre|code)[ /]*>|\\(?:par|line|n|r)?"
     rb"|[|,;\"'`]|(?<!\$)\$(?=$)|</[\w:-]+>|\xe2\x80[\x98-\x9f]|\xe2\x94[\x80-\xbf]|\xc2\xbb))+"
     rb"[ \t]*\r?$"
 )
 # The last line of a list or string ends otherwise than the others.
-LAST = re.compile(rb"[\"'`][ \t]*[\])}]*[,;]?[ \t]*\r?$")
-AROUND = re.compile(rb"(?:\*\*|__|~~|\*|_|`)$")  # of one line that a person set apart
+LAST = compile_lazily(rb"[\"'`][ \t]*[\])}]*[,;]?[ \t]*\r?$")
+AROUND = compile_lazily(rb"(?:\*\*|__|~~|\*|_|`)$")  # of one line that a person set apart
 # A sentence that quotes a record goes on behind it.
-SAYS = re.compile(rb"(?:^(?=\[)|[A-Za-z\x80-\xff]{2}[,:]?[ \t]+)(\[I?CODE\]|`|\"|\xe2\x80[\x9c\x9e]|\xc2\xab)$")
+SAYS = compile_lazily(rb"(?:^(?=\[)|[A-Za-z\x80-\xff]{2}[,:]?[ \t]+)(\[I?CODE\]|`|\"|\xe2\x80[\x9c\x9e]|\xc2\xab)$")
 ENDS = {
     b"[CODE]": b"[/CODE]", b"[ICODE]": b"[/ICODE]", b"`": b"`", b'"': b'"', b"\xc2\xab": b"\xc2\xbb",
     b"\xe2\x80\x9c": b"\xe2\x80\x9d", b"\xe2\x80\x9e": b"\xe2\x80\x9c",
 }  # fmt: skip
 NO_ENDING = f"{ascii_letters}{digits}.)]".encode()  # last letters of most lines, and of no ENDING without a backslash
-MAIL_MARKS = re.compile(rb"(?:> ?)+")
+MAIL_MARKS = compile_lazily(rb"(?:> ?)+")
 LONGEST_ENDING = 100  # bytes
 FEW = 60  # records: a paste, whose first line may stand behind other words
 DAY_S, RELAY_S = 86400, 1  # syslog stamps a record that it relays within a second
-PIECES = re.compile(rb"\d+|[ \t]+|[^\d \t]+")
+PIECES = compile_lazily(rb"\d+|[ \t]+|[^\d \t]+")
 
 
 class Wrapping(NamedTuple):

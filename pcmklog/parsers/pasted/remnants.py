@@ -7,26 +7,26 @@ That is so where only one record was too long, or where a mail was wrapped again
 wrote between the records stays apart.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.records import ANY_DAY, Finder
 
 MAX_LINES = 300
 MAIL_WIDTHS = range(68, 83)  # at which mail programs break lines, less the marks of a quotation
-APART = re.compile(
+APART = compile_lazily(
     rb"\s*(?:\.{2,}|\xe2\x80\xa6|[\[<(]+\s*(?:\.\.|(?i:snip|cut|/?code))|```|~~~|[-=_*#]{2}|[#$*-] |_\w+_\s*$"
     rb"|\[?[\w.-]+@[\w.-]+[^#$]{0,40}[#$]|[\w.-]+:\S* ?# |(?:\S+ ){0,3}\S+:\s*$|\t| {6}"
     rb"|(?i:i|we|my|our|any|anyone|what|why|how|thanks?|regards|best|cheers|please|here|this|then|and then|but|so)\b"
     rb"|See .(?:systemctl|journalctl) |.*\?\s*$|\S{0,6} ?\d\d? \d\d:\d\d:\d\d (?!\d{4}))"
 )
 """Omissions, fences, prompts, labels, indented dumps, prose, and records that lost their first letters."""
-CONTROL = re.compile(rb"[\x00-\x08\x0e-\x1f\xf8-\xff]")  # the last are in no UTF-8
-ENDED = re.compile(rb"[.!?]$")
-SENTENCE = re.compile(rb"[A-Z][a-z]*,? [a-z]")
-TIME_OF_DAY = re.compile(rb"\[?\d\d:\d\d:\d\d(?:[.,]\d+)?\]?[ \t]")
-ADDED_DATE = re.compile(rb"\d{4}-\d\d-\d\dT")  # `respelled.py` may have put it before the time of a record
+CONTROL = compile_lazily(rb"[\x00-\x08\x0e-\x1f\xf8-\xff]")  # the last are in no UTF-8
+ENDED = compile_lazily(rb"[.!?]$")
+SENTENCE = compile_lazily(rb"[A-Z][a-z]*,? [a-z]")
+TIME_OF_DAY = compile_lazily(rb"\[?\d\d:\d\d:\d\d(?:[.,]\d+)?\]?[ \t]")
+ADDED_DATE = compile_lazily(rb"\d{4}-\d\d-\d\dT")  # `respelled.py` may have put it before the time of a record
 
 
 def is_next_timed_line(record: bytes, text: bytes) -> bool:

@@ -4,26 +4,26 @@
 Segmentation fault (core dumped)
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.logs.daemon_stderr import HEADER
 from pcmklog.parsers.records import format_undated_record
 from pcmklog.parsers.transform import Context
 
-PROMPT = re.compile(rb"(?:\[[^\]]{1,200}\]|\S{0,200}) ?[#$>] +(?P<command>.*)")
+PROMPT = compile_lazily(rb"(?:\[[^\]]{1,200}\]|\S{0,200}) ?[#$>] +(?P<command>.*)")
 # Only compiled programs, since a script may print "Aborted" itself; of several commands, any may have crashed.
-COMMAND = re.compile(
+COMMAND = compile_lazily(
     rb"(?:sudo |\w+=\S* )*(?:\S*/)?(?P<program>corosync(?:-[a-z-]+)?|pacemakerd|pacemaker[-_][a-z]+d"
     rb"|crm_(?!report)[a-z]+"
     rb"|cibadmin|crmadmin|stonith_admin|attrd_updater|sbd|dlm_(?:controld|tool)|boothd?|pmxcfs)"
     rb"(?: [^|;&`]*)?"
 )
-CRASH = re.compile(
+CRASH = compile_lazily(
     rb"(?:Segmentation fault|Aborted|Bus error|Illegal instruction|Floating point exception)(?: +\(core dumped\))?"
 )
 # The crm shell reports the exit status of a tool that it ran, which is 128 plus the number of the signal.
-WRAPPED_CRASH = re.compile(rb"ERROR: (?P<program>crm_[a-z]+|cibadmin) exited with code (?P<status>13[24569])\b")
+WRAPPED_CRASH = compile_lazily(rb"ERROR: (?P<program>crm_[a-z]+|cibadmin) exited with code (?P<status>13[24569])\b")
 SIGNALS = {
     b"132": b"Illegal instruction",
     b"134": b"Aborted",

@@ -8,10 +8,10 @@ one width, what was broken off is joined with the line above, and the record sta
 `format=flowed` (RFC 3676) leave a blank at the end of each line that goes on.
 """
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import dropwhile, pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.pasted.remnants import has_remnants, is_next_timed_line, join_remnants
 from pcmklog.parsers.prechecks import USUAL_STAMP
 from pcmklog.parsers.records import ANY_DAY, Finder
@@ -19,7 +19,7 @@ from pcmklog.parsers.sampling import HEAD, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 SAMPLED_LINES = 300  # lines
-HEADED = re.compile(USUAL_STAMP.pattern + rb"(?:[:.,]\d+)*(?:Z|[+-]\d\d:?\d\d)? +(?:\[\d+\]|[A-Za-z][\w.-]*) ")
+HEADED = compile_lazily(USUAL_STAMP.pattern + rb"(?:[:.,]\d+)*(?:Z|[+-]\d\d:?\d\d)? +(?:\[\d+\]|[A-Za-z][\w.-]*) ")
 MAX_WIDTH = 400
 WIDEST_HEADER = 100
 MIN_WIDTH = 60
@@ -27,7 +27,7 @@ FEW = 3  # lines, of which all may be as wide as the window by chance
 TERMINALS = (80, 100, 120, 132, 160, 200, 240)  # letters
 CARRIED = 64  # lines
 NEARLY = 0.92  # of the width: some programs break a little earlier
-PROGRAM = re.compile(rb"([A-Za-z][\w./-]*)(?:\[\d+\])?: ")
+PROGRAM = compile_lazily(rb"([A-Za-z][\w./-]*)(?:\[\d+\])?: ")
 Join = Callable[[list[bytes]], list[bytes]]
 
 

@@ -20,8 +20,8 @@ SORTS: Mapping[Sort, str] = {
     "noise": "noise, which says nothing about a failure",
     "error": "an error of the service itself",
 }
-NO_UNIT = re.compile(r"systemd unit (\S+) not found")  # Pacemaker's library of services
-NO_PROGRAM = re.compile(r"couldn't find command: ([^\s)]+)")  # check_binary of resource-agents
+NO_UNIT = compile_lazily(r"systemd unit (\S+) not found")  # Pacemaker's library of services
+NO_PROGRAM = compile_lazily(r"couldn't find command: ([^\s)]+)")  # check_binary of resource-agents
 PREFIX = compile_lazily(r"(?:ocf-exit-reason:|(?:ERROR|CRIT|WARNING|INFO|DEBUG): *)*")
 MAX_CHARS = 1000  # of a line that are searched
 

@@ -17,6 +17,7 @@ from operator import itemgetter
 from typing import Any, NamedTuple, Protocol
 
 from pcmklog.common import automata, packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
@@ -37,27 +38,29 @@ __all__ = [
 ]
 
 # What a mail, a chat or a ticket puts before each line.
-QUOTED = re.compile(r"^(?:[>|] ?)+")
+QUOTED = compile_lazily(r"^(?:[>|] ?)+")
 # A status may stand in a text that has this in lower case, although no line begins one.
-WRAPPED = re.compile(
+WRAPPED = compile_lazily(
     rb"(?:cluster|node|quorum|link|corosync|pacemaker)(?:[ ]|&nbsp;|=20)|_status|(?:online|offline): \["
 )
 # `[root@db1 ~]# pcs status`, `admin@db1:~$ sudo crm_mon -1`, `db1:~ # crm status`, `# clustat`
-PROMPT = re.compile(
+PROMPT = compile_lazily(
     r"^\s*(?:\[?(?:[\w.-]+@)(?P<host>[\w.-]+)[^\]#$]{0,80}\]?\s*[#$]|(?P<suse>[A-Za-z][\w.-]*):\S* ?#|[#$])"
     r"\s+(?P<command>(?!No currently configured )[\w./-]+.*)$"
 )
-COMMENT = re.compile(r"^[ \t]*#(?: |$)")  # output that a script or a manual shows behind a command
+COMMENT = compile_lazily(r"^[ \t]*#(?: |$)")  # output that a script or a manual shows behind a command
 # `crm_simulate` shows the cluster as it is, and then as it would be.
-SIMULATED = re.compile(r"[\s>|*]*(?:Revised|Executing) [Cc]luster (?:[Ss]tatus|[Tt]ransition):")
-REAL = re.compile(r"[\s>|*]*(?:Cluster name: |Cluster Summary:|Last updated: |Stack: \w|Current [Cc]luster [Ss]tatus:)")
-CRMSH = re.compile(r"(?:sudo )?crm (?:status|resource|node)\b")
-SHADOW = re.compile(r"\bpcs .*-f ")  # the configuration in a file, of which nothing runs
-ENDS = re.compile(rb"[ \t]*\n(?:[>|] ?)*[ \t]*")
+SIMULATED = compile_lazily(r"[\s>|*]*(?:Revised|Executing) [Cc]luster (?:[Ss]tatus|[Tt]ransition):")
+REAL = compile_lazily(
+    r"[\s>|*]*(?:Cluster name: |Cluster Summary:|Last updated: |Stack: \w|Current [Cc]luster [Ss]tatus:)"
+)
+CRMSH = compile_lazily(r"(?:sudo )?crm (?:status|resource|node)\b")
+SHADOW = compile_lazily(r"\bpcs .*-f ")  # the configuration in a file, of which nothing runs
+ENDS = compile_lazily(rb"[ \t]*\n(?:[>|] ?)*[ \t]*")
 SMALL = 1 << 15  # bytes; what people wrap or quote is no longer
 PIECE_BYTES, LONGEST_WORD = 1 << 18, 1 << 10  # a long text is searched in pieces, so that the hits take little memory
-ADDRESS = re.compile(r"\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+")
-ELSEWHERE = re.compile(r"(?:sudo )?ssh (?:-\S+ )*(?:[\w.-]+@)?(?P<host>[\w.-]+) \S")
+ADDRESS = compile_lazily(r"\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+")
+ELSEWHERE = compile_lazily(r"(?:sudo )?ssh (?:-\S+ )*(?:[\w.-]+@)?(?P<host>[\w.-]+) \S")
 
 
 class StatusParser(Protocol):

@@ -6,14 +6,15 @@ the bullet of the entries before it, or names an operation the way entries do.
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
-LIKE_ENTRY = re.compile(
+LIKE_ENTRY = compile_lazily(
     rf"\S+_[a-z-]+_\d+ |\S+ (?:\S+-interval )?(?:{_operations.TASK}|probe) on \S+ (?:returned|could not)"
     r"|(?:reboot|turning off|unfencing) of \S+ (?:failed|by \S+ for|for \S+@)"
 )
-PLACEHOLDER = re.compile(r"\W*(?:none|n/a|snip(?:ped)?|omitted)?\W*", re.IGNORECASE)
+PLACEHOLDER = compile_lazily(r"\W*(?:none|n/a|snip(?:ped)?|omitted)?\W*", re.IGNORECASE)
 MAX_ENTRY_LINES = 4  # an exit reason may have several lines, and mails wrap long ones
 
 

@@ -1,7 +1,6 @@
 """Entries of failed operations and of fencing, in the words of all releases of Pacemaker."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, date_result, find_time
 
 TASK = r"start|stop|monitor|asyncmon|promote|demote|migrate_to|migrate_from|notify|reload(?:-agent)?"
@@ -9,50 +8,50 @@ KEY = rf"(?P<rsc>\S+?)_(?P<task>{TASK})_(?P<every>\d+)"
 SINCE = r"(?:.*?(?:last-rc-change|last-run)='(?P<at>[^']*)')?"
 OPERATIONS = (
     # 1.0 to 1.1.10: vip_start_0 (node=db1, call=3, rc=1, status=complete): unknown error (1.0.0 has no status)
-    re.compile(
+    compile_lazily(
         rf"{KEY} \(node=(?P<node>[^,)]+), call=[^,]*, rc=[^,)]*(?:, status=(?P<status>[^,)]*))?"
         r"(?:, last-rc-change='?(?P<at>[^,')]*))?[^)]*\): (?P<result>.*)$"
     ),
     # 1.1.11 and later: vip_start_0 on db1 'unknown error' (1): call=3, status=complete, exitreason='...'
     # (also exit-reason)
-    re.compile(
+    compile_lazily(
         rf"{KEY} on (?P<node>\S+) '(?P<result>[^']*)'(?:$| \(-?\d+\)(?:$|: call=[^,]*, status='?(?P<status>[^,']*)'?"
         rf"(?:, exit-?reason='(?P<reason>.*?)'(?=,|$))?{SINCE}))"
     ),
     # 2.1.3 and later: vip 10s-interval monitor on db1 returned 'error' (no address) at ... after 37ms
     # 2.1.2: vip start on db1 returned 'error' because 'no address' at ... after 37ms
-    re.compile(
+    compile_lazily(
         r"(?P<rsc>\S+) (?:(?P<every>\S+)-interval )?(?P<task>[a-z_-]+(?: [a-z]+)?) on (?P<node>\S+) "
         r"(?:returned '(?P<result>[^']*)'"
         r"(?: \((?P<reason>.*?)\))?|could not be executed \((?P<status>[^:)]*)(?:: (?P<why>.*?))?\))"
         r"(?: because '(?P<because>.*?)')?(?: at (?P<at>[A-Z\d].*?))?(?: after \S+(?: \S+)*)?$"
     ),
-    re.compile(rf"{KEY} on(?: (?P<node>[\w.-]+)(?: '(?P<result>[^']*))?)?$"),  # the terminal was no wider
+    compile_lazily(rf"{KEY} on(?: (?P<node>[\w.-]+)(?: '(?P<result>[^']*))?)?$"),  # the terminal was no wider
 )
 ACTION = r"(?P<action>reboot|off|on|poweroff|list|status|monitor|turning \w+|turn \w+|fencing|unfencing|[\w-]+)"
 WHEN = r"(?:.*?(?:last-failed|last-successful|completed)='(?P<at>[^']*)')?"
 FENCING = (
     # 1.1.19 and later: reboot of db1 failed: delegate=db2, client=stonith_admin.41, origin=db2, last-failed='...'
-    re.compile(
+    compile_lazily(
         rf"{ACTION} of (?P<target>\S+) (?P<state>failed|successful|pending)(?: \((?P<reason>.*?)\))? ?: "
         rf"(?:delegate=(?P<by>[^,]*), )?client=(?P<client>[^,]*)(?:$|, origin=[^,]*{WHEN}(?P<later>.*)$)"
     ),
     # 2.1 and later: reboot of db1 by db2 for pacemaker-controld.41@db2 last failed (no route) at Wed Jan ...
-    re.compile(
+    compile_lazily(
         rf"{ACTION} of (?P<target>\S+)(?: by (?P<by>\S+))? for (?P<client>\S+) "
         r"(?:last )?(?P<state>failed|successful|pending)(?: \((?P<reason>.*?)\))?(?: at (?P<at>[^(]*))?(?P<later>.*)$"
     ),
     # stonith_admin --history up to 2.0.2, which alone has `failed reboot node` and `succeeded reboot node`
-    re.compile(
+    compile_lazily(
         r"(?:We|This node|(?P<by>\S+)) (?P<state>failed|was able|succeeded)(?: to)? (?P<action>[\w ]+?) "
         r"node (?P<target>\S+) "
         r"on behalf of (?P<client>\S+) from \S+ at (?P<at>.*)(?P<later>)$"
     ),
 )
-TOOK = re.compile(r"(?:\bexec=| after )(?P<span>(?:\d{1,10}(?:\.\d+)?(?:ms|[dhms]) ?)+)(?:$|[,)])")
-SPAN_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|[dhms])")
+TOOK = compile_lazily(r"(?:\bexec=| after )(?P<span>(?:\d{1,10}(?:\.\d+)?(?:ms|[dhms]) ?)+)(?:$|[,)])")
+SPAN_PART = compile_lazily(r"(\d+(?:\.\d+)?)(ms|[dhms])")
 UNITS_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
-SPREAD = re.compile(r"(?<=[a-z]) = (?=['\w])")  # a page that was translated by a machine
+SPREAD = compile_lazily(r"(?<=[a-z]) = (?=['\w])")  # a page that was translated by a machine
 
 
 def read_failure(snapshot: Snapshot, number: int, text: str) -> bool:

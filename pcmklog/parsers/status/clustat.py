@@ -9,28 +9,28 @@ Also with `-v`, which gives an entry of several lines, and `-x`, which gives XML
 Source: rgmanager/src/utils/clustat.c of Red Hat's cluster 2 and 3.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "clustat"
 HOLDS = ()
-BEGINS = re.compile(r"[ \t]*(?:Cluster Status for \S+ @ |Member Status: (?:Quorate|Inquorate)|<clustat )")
+BEGINS = compile_lazily(r"[ \t]*(?:Cluster Status for \S+ @ |Member Status: (?:Quorate|Inquorate)|<clustat )")
 STATES = "started|starting|stopping|stopped|failed|disabled|recovering|recoverable|migrating|uninitialized|frozen"
-ALONE = re.compile(
+ALONE = compile_lazily(
     rf"[ \t]*(?:(?:service|vm):\S+[ \t]+\(?[\w.-]+\)?[ \t]+(?:{STATES})(?:[ \t]+\[[A-Z]+\])?[ \t]*$"
     r"|[\w.-]+[ \t]{2,}\d{1,3} (?:Online, (?:Local|rgmanager)|Offline[ \t]*$)"
     r"|Service Name[ \t]+(?:Owner \(Last\)[ \t]+State|: (?:service|vm):)|<group name=\"[^\"]+\" state=\")"
 )
-ENTRY = re.compile(r"\s*(?P<key>Service Name|Current State|Last Owner) +: (?P<value>[^\s(]+)")
-TAG = re.compile(r"\s*<(?P<tag>group|node|quorum) (?P<attributes>.*)/>")
-ATTRIBUTE = re.compile(r'(\w+)="([^"]*)"')
-HEAD = re.compile(r"\s*Cluster Status for (?P<cluster>\S+) @ (?P<at>.*)$")
-QUORUM = re.compile(r"\s*Member Status: (?P<state>Quorate|Inquorate)")
+ENTRY = compile_lazily(r"\s*(?P<key>Service Name|Current State|Last Owner) +: (?P<value>[^\s(]+)")
+TAG = compile_lazily(r"\s*<(?P<tag>group|node|quorum) (?P<attributes>.*)/>")
+ATTRIBUTE = compile_lazily(r'(\w+)="([^"]*)"')
+HEAD = compile_lazily(r"\s*Cluster Status for (?P<cluster>\S+) @ (?P<at>.*)$")
+QUORUM = compile_lazily(r"\s*Member Status: (?P<state>Quorate|Inquorate)")
 # Cluster suite 4 has neither numbers of members nor sorts of services.
-MEMBER = re.compile(r"\s*(?P<name>\S+)\s+(?:\d+\s+)?(?P<state>Online|Offline|Inactive)\b(?P<more>.*)$")
-SERVICE = re.compile(
+MEMBER = compile_lazily(r"\s*(?P<name>\S+)\s+(?:\d+\s+)?(?P<state>Online|Offline|Inactive)\b(?P<more>.*)$")
+SERVICE = compile_lazily(
     rf"\s*(?P<name>\S+)\s+(?P<owner>\(?[\w.-]+\)?)\s+(?P<state>{STATES})(?:\s+\[(?P<flags>[A-Z]+)\])?\s*$"
 )
 FROZEN = "Z"  # the flag of a service that rgmanager neither checks nor recovers

@@ -7,16 +7,18 @@
 Source: cman/cman_tool/main.c of Red Hat's cluster 2 and 3.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, read_pairs
 
 TOOL = "cman_tool"
 HOLDS = ()
-ALONE = re.compile(r"[ \t]*\d+ {3}[MXd] +\d+ {2,}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d +)?[A-Za-z\d][\w.-]*[ \t]*$")
-BEGINS = re.compile(r"(?:Version: \d+\.\d+\.\d+[ \t]*$|Node\s+Sts\s+Inc\s+Joined\s+Name|Membership state: )")
-NODE = re.compile(r"\s*(?P<id>\d+)\s+(?P<state>[MXJd])\s+\d+\s+(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\s+)?(?P<name>\S+)\s*$")
+ALONE = compile_lazily(r"[ \t]*\d+ {3}[MXd] +\d+ {2,}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d +)?[A-Za-z\d][\w.-]*[ \t]*$")
+BEGINS = compile_lazily(r"(?:Version: \d+\.\d+\.\d+[ \t]*$|Node\s+Sts\s+Inc\s+Joined\s+Name|Membership state: )")
+NODE = compile_lazily(
+    r"\s*(?P<id>\d+)\s+(?P<state>[MXJd])\s+\d+\s+(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\s+)?(?P<name>\S+)\s*$"
+)
 STATES = {"M": "online", "X": "offline", "J": "pending", "d": "disallowed"}
 
 

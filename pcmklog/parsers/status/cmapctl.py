@@ -8,19 +8,19 @@
 Sources: man/cmap_keys.7 and tools/corosync-cmapctl.c of Corosync 2 and 3, tools/corosync-objctl.c of Corosync 1.4.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-cmapctl"
 HOLDS = ()
 MEMBERS = r"runtime\.(?:totem\.pg\.mrp\.srp\.)?members"  # Corosync 3 has the shorter prefix
-BEGINS = re.compile(rf"[ \t]*(?:{MEMBERS}\.\d+\.\w+|stats\.knet\.node\d+\.link\d+\.\w+)\b.*=")
-SETTING = re.compile(r"\s*(?P<key>[\w.]+)(?: \(\w+\))? ?= ?(?P<value>.*?)\s*$")
-STATUS = re.compile(rf"{MEMBERS}\.(?P<node>\d+)\.status$")
-CONNECTED = re.compile(r"stats\.knet\.node(?P<node>\d+)\.link(?P<link>\d+)\.connected$")
-NODE = re.compile(r"nodelist\.node\.(?P<place>\d+)\.nodeid$")
+BEGINS = compile_lazily(rf"[ \t]*(?:{MEMBERS}\.\d+\.\w+|stats\.knet\.node\d+\.link\d+\.\w+)\b.*=")
+SETTING = compile_lazily(r"\s*(?P<key>[\w.]+)(?: \(\w+\))? ?= ?(?P<value>.*?)\s*$")
+STATUS = compile_lazily(rf"{MEMBERS}\.(?P<node>\d+)\.status$")
+CONNECTED = compile_lazily(r"stats\.knet\.node(?P<node>\d+)\.link(?P<link>\d+)\.connected$")
+NODE = compile_lazily(r"nodelist\.node\.(?P<place>\d+)\.nodeid$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

@@ -13,6 +13,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._failed_list import FailedList
@@ -30,7 +31,7 @@ from pcmklog.parsers.status._snapshot import (
 
 TOOL = "crm_mon"
 HOLDS = ("stonith_admin --history",)
-BEGINS = re.compile(
+BEGINS = compile_lazily(
     r"[ \t]*(?:\S{1,3} )?(?:Cluster name: |Cluster Summary:|Status of pacemakerd: |Stack: \w|Last updated: "
     r"|Current DC: |Node (?:List|Attributes):|Pacemaker Nodes:|(?:Remote|Guest)?(?:Online|OFFLINE): \[ "
     r"|(?:Remote|Guest)?Node:? [^\s:]+(?: \([\w-]+\))?: (?:UNCLEAN|OFFLINE|standby|pending|maintenance)"
@@ -39,7 +40,7 @@ BEGINS = re.compile(
     r"|Migration [Ss]ummary:|(?:PCSD|Daemon) Status:)"
 )
 # `pcs resource` lists them without any heading; a warning stands above what somebody copied.
-ALONE = re.compile(
+ALONE = compile_lazily(
     r"[ \t]*(?:\S{1,3} )?(?:\S+(?:[ \t]+\([\w.:]+\))?[ \t]+"
     r"\((?:ocf|lsb|systemd|service|stonith|heartbeat|upstart|nagios):[^\s()]+\):[ \t]+"
     r"(?:ORPHANED[ \t]+)?(?:Started|Stopped|FAILED|Master|Slave|Promoted|Unpromoted|Starting|Stopping|Migrating)\b"
@@ -54,64 +55,66 @@ ALONE = re.compile(
     r"|(?<=\* )Node:? [^\s:]+(?: \(\d+\))?:$"  # above its attributes
     r"|(?:corosync|pacemaker): (?:active|inactive|failed|activating)/(?:enabled|disabled))"
 )
-BULLET = re.compile(r"^(?:[*\u2022\u00b7\u25cf]+ ?|- )")  # a web page or a mail makes another one of it
+BULLET = compile_lazily(r"^(?:[*\u2022\u00b7\u25cf]+ ?|- )")  # a web page or a mail makes another one of it
 # An entry may have been copied onto the line of its heading.
-FAILED = re.compile(r"Failed (?:Resource |(?P<fencing>Fencing ))?[Aa]ctions:(?: +(?P<entry>\S.*))?$")
-QUOTED = re.compile(  # in a sentence, or in the title of a mail
+FAILED = compile_lazily(r"Failed (?:Resource |(?P<fencing>Fencing ))?[Aa]ctions:(?: +(?P<entry>\S.*))?$")
+QUOTED = compile_lazily(  # in a sentence, or in the title of a mail
     rf"[^\w.:-](?P<entry>\w[\w.:-]*_(?:{_operations.TASK})_\d+ on \S+ '[^']+' \(\d+\))"
 )
-HEADING = re.compile(r"\s*(?:\S )?(?P<name>[A-Z][\w ]*(?:\[.*\])?):\s*$")
+HEADING = compile_lazily(r"\s*(?:\S )?(?P<name>[A-Z][\w ]*(?:\[.*\])?):\s*$")
 # Under these headings lines that look like the state of a node or a resource are something else.
 OTHERWISE = ("attributes", "summary", "operations", "history", "constraints", "tickets", "utilization")
 # 1.1.10 and 1.1.11 end the line behind a time, and so before `, queued=` and `): unknown error`.
-CONTINUED = re.compile(
+CONTINUED = compile_lazily(
     r"\s*(?:,? ?(?:last-rc-change|last-run|last-failed|last-successful|completed|queued|exec)=|\): |quorum\s*$)"
 )
-CUT = re.compile(r"exit-?reason='[^']*$")  # at the width of a terminal, within its words
+CUT = compile_lazily(r"exit-?reason='[^']*$")  # at the width of a terminal, within its words
 TERMINAL = 80
 MAIL = range(30, 79)  # the width at which mails are wrapped, between words
-ENTRY = re.compile(rf"\s*(?:\S{{1,3}} )?\S+_(?:{_operations.TASK})_\d+ (?:on |\(node=)")
-REST = re.compile(r"\s*\(\d+\): |.*\b(?:call|status|exit-?reason|rc-change|queued|exec)=")
-SUMMARY = re.compile(
+ENTRY = compile_lazily(rf"\s*(?:\S{{1,3}} )?\S+_(?:{_operations.TASK})_\d+ (?:on |\(node=)")
+REST = compile_lazily(r"\s*\(\d+\): |.*\b(?:call|status|exit-?reason|rc-change|queued|exec)=")
+SUMMARY = compile_lazily(
     r"(?P<what>Cluster name|Last updated|Current DC|Version):\s*(?P<value>.*)$|(?P<partition>partition WITHOUT quorum)"
 )
-DC = re.compile(
+DC = compile_lazily(
     r"(?P<dc>\S+)(?: \(\d+\))?(?: \((?:version )?(?P<version>[^)]*)\))?"
     r"(?: - (?P<mixed>MIXED-VERSION )?partition (?P<quorum>with|WITHOUT) quorum)?"
 )
-NODE = re.compile(
+NODE = compile_lazily(
     r"(?P<type>Guest|Remote|Container)?Node:? (?P<name>[^\s:]+)(?: \([^)]*\))?: "
     r"(?P<state>(?:UNCLEAN|OFFLINE|online|offline|standby|maintenance|pending)\b.*)$"
 )
-NODES = re.compile(r"(?P<state>(?:Remote|Guest)?(?:Online|OFFLINE)|Standby|Maintenance|Offline): \[(?P<names>[^\]]*)\]")
-OWN = re.compile(r"Node:? (?P<name>[^\s:]+)(?: \(\d+\))?:$")  # below it stands what is so on this node
+NODES = compile_lazily(
+    r"(?P<state>(?:Remote|Guest)?(?:Online|OFFLINE)|Standby|Maintenance|Offline): \[(?P<names>[^\]]*)\]"
+)
+OWN = compile_lazily(r"Node:? (?P<name>[^\s:]+)(?: \(\d+\))?:$")  # below it stands what is so on this node
 # An attribute of the agent `ping`: how many of the hosts that it asks answer, times a multiplier.
-PINGED = re.compile(r"\S+\s*: \S+\s*: Connectivity is (?P<state>lost|degraded)")
-ATTRIBUTE = re.compile(r"(?:\+ )?(?P<name>\S+?)\s*: (?P<value>\S+)")
-FAIL_COUNT = re.compile(
+PINGED = compile_lazily(r"\S+\s*: \S+\s*: Connectivity is (?P<state>lost|degraded)")
+ATTRIBUTE = compile_lazily(r"(?:\+ )?(?P<name>\S+?)\s*: (?P<value>\S+)")
+FAIL_COUNT = compile_lazily(
     r"(?P<name>\S+): migration-threshold=(?P<most>\d+|INFINITY) fail-count=(?P<count>\d+|INFINITY)"
     r"(?: last-failure='(?P<at>[^']*)')?"
 )
-PCSD = re.compile(r"(?P<name>[\w.-]+)(?: \([^)]*\))?: (?P<state>Offline|Unable to authenticate)$")
-NUMBER = re.compile(r" \(\d+\)")  # of a node, behind its name: `Online: [ db1 (1) db2 (2) ]`
-LISTED = re.compile(r"(?P<state>Online|Standby|Maintenance|Offline):(?P<names>[^\[]*)$")  # pcs status nodes
-RESOURCE = re.compile(
+PCSD = compile_lazily(r"(?P<name>[\w.-]+)(?: \([^)]*\))?: (?P<state>Offline|Unable to authenticate)$")
+NUMBER = compile_lazily(r" \(\d+\)")  # of a node, behind its name: `Online: [ db1 (1) db2 (2) ]`
+LISTED = compile_lazily(r"(?P<state>Online|Standby|Maintenance|Offline):(?P<names>[^\[]*)$")  # pcs status nodes
+RESOURCE = compile_lazily(
     r"(?P<name>[^\s:(]\S*)(?:\s+\([\w.:]+\))?\s+\((?P<agent>(?:ocf|lsb|systemd|service|upstart|stonith|heartbeat|nagios):[^)]+)\):"
     r"\s*(?P<state>.*)$"
 )
-SET = re.compile(
+SET = compile_lazily(
     r"(?:Clone Set|(?P<ms>Master/Slave Set|Promotable Clone)): (?P<name>\S+)(?: \[(?P<inner>[^\]]+)\])?"
     r"(?P<also> \(promotable)?"
 )
-HELD = re.compile(r"(?:\(|, )(unmanaged|maintenance)[,)]")
+HELD = compile_lazily(r"(?:\(|, )(unmanaged|maintenance)[,)]")
 # Any negative score is listed so.  Those of `crm_resource --ban` are known to be -INFINITY.
-BAN = re.compile(r"(?P<id>\S+)\s+prevents (?P<name>\S+) from running (?:as \w+ |in \w+ role )?on (?P<node>\S+)")
-BUNDLE = re.compile(r"(?:Container bundle|(?:Docker|rkt|Podman) container)(?: set)?: (?P<name>[\w.-]+)")
-MEMBERS = re.compile(
+BAN = compile_lazily(r"(?P<id>\S+)\s+prevents (?P<name>\S+) from running (?:as \w+ |in \w+ role )?on (?P<node>\S+)")
+BUNDLE = compile_lazily(r"(?:Container bundle|(?:Docker|rkt|Podman) container)(?: set)?: (?P<name>[\w.-]+)")
+MEMBERS = compile_lazily(
     r"(?P<state>Started|Masters|Slaves|Promoted|Unpromoted|Stopped|FAILED)(?P<more>(?: \([^)]*\))?): "
     r"\[(?P<names>[^\]]*)\]"
 )
-PLACE = re.compile(
+PLACE = compile_lazily(
     r"\b(?:Started|Master|Slave|Promoted|Unpromoted|Starting|Stopping|Monitoring|FAILED|Active)\b"
     r"(?:\s*\([^)]*\))*[^\w\[(]*"
     r"(?:\[ ?(?P<many>[^\]]*)\]|(?P<one>(?!(?:FAILED|Master|Slave|Promoted|Unpromoted)\b)[\w.-]+))"
@@ -120,15 +123,15 @@ PAIR = 2
 RUNNING = ("Started", "Master", "Slave", "Promoted", "Unpromoted")
 PROMOTED = ("Master", "Promoted")
 STATES = ("blocked", "failed", "disabled", "stopped", "unmanaged")  # of several the first one counts
-UNCLEAN = re.compile(r"\( ?UNCLEAN ?\)")
-NO_DEVICES = re.compile(r"[Nn]o (?:stonith|fencing) devices and (?:stonith|fencing)-enabled is not false")
-UNMANAGED = re.compile(r"Resource management is DISABLED")
-UNIT = re.compile(
+UNCLEAN = compile_lazily(r"\( ?UNCLEAN ?\)")
+NO_DEVICES = compile_lazily(r"[Nn]o (?:stonith|fencing) devices and (?:stonith|fencing)-enabled is not false")
+UNMANAGED = compile_lazily(r"Resource management is DISABLED")
+UNIT = compile_lazily(
     r"(?P<name>corosync|pacemaker|pacemaker_remote|pcsd|sbd|cman): "
     r"(?P<state>active|inactive|failed|(?:de)?activating)\b"
 )
-STACK = re.compile(r"Stack: (?P<name>\w+(?: openais(?: \(with plugin\))?)?)")
-STOPPING = re.compile(r"(?:Stack: |Status of pacemakerd: ).*Pacemaker daemons are shutting down")
+STACK = compile_lazily(r"Stack: (?P<name>\w+(?: openais(?: \(with plugin\))?)?)")
+STOPPING = compile_lazily(r"(?:Stack: |Status of pacemakerd: ).*Pacemaker daemons are shutting down")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

@@ -6,9 +6,9 @@
 Sources: tools/crm_mon.c (1.0 to 2.0.2), xml/api/crm_mon-*.rng (2.0.3 and later).
 """
 
-import re
 from collections.abc import Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.resource_names import strip_instance
@@ -26,16 +26,16 @@ from pcmklog.parsers.status._snapshot import (
 
 TOOL = "crm_mon"
 HOLDS = ()
-BEGINS = re.compile(r"[ \t]*<(?:crm_mon|pacemaker-result)\b")
+BEGINS = compile_lazily(r"[ \t]*<(?:crm_mon|pacemaker-result)\b")
 # An element that was copied without those around it.
-ALONE = re.compile(
+ALONE = compile_lazily(
     r'[ \t]*<(?:node name="[^"]*" id="[^"]*" online=|resource id="[^"]*" resource_agent='
     r"|failure (?:op_key|id)=|fence_event )"
 )
 PART = "part"  # around such elements
-END = re.compile(r"</(?:crm_mon|pacemaker-result)>")
-CUT = re.compile(r"(<\w[\w-]*(?: [\w-]+=\"[^\"]*\")+) [\w-]*(?:=\"?[^\"<>]*)?$")  # within its last element
-KEY = re.compile(rf"(?P<rsc>.+)_(?P<task>{TASK})_(?P<every>\d+)$")
+END = compile_lazily(r"</(?:crm_mon|pacemaker-result)>")
+CUT = compile_lazily(r"(<\w[\w-]*(?: [\w-]+=\"[^\"]*\")+) [\w-]*(?:=\"?[^\"<>]*)?$")  # within its last element
+KEY = compile_lazily(rf"(?P<rsc>.+)_(?P<task>{TASK})_(?P<every>\d+)$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

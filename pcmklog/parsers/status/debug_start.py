@@ -9,6 +9,7 @@ Sources: tools/crm_resource_runtime.c of Pacemaker, 1.1.9 and later.
 import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "pcs resource debug"
@@ -18,12 +19,12 @@ OPERATION = (
     r"(?P<task>start|stop|promote|demote|check|monitor)"
     r"(?: \(\w+\))? for (?P<rsc>[^\s:]+)(?::\d+)? \((?:ocf|lsb|systemd|service|stonith):[^)]+\) returned"
 )
-BEGINS = re.compile(re.sub(r"\(\?P<\w+>", "(?:", OPERATION))
-RETURNED = re.compile(
+BEGINS = compile_lazily(re.sub(r"\(\?P<\w+>", "(?:", OPERATION))
+RETURNED = compile_lazily(
     rf"{OPERATION}:? (?:'(?P<said>[^']*)' \()?(?P<code>\d+)\)?"
     r"(?: \((?P<why>[^:)]*)(?:: (?P<reason>.*))?\))?"
 )
-REASON = re.compile(r"\bocf-exit-reason:(?P<why>.+)|\bstderr:.*?\bERROR: (?P<error>.+)")
+REASON = compile_lazily(r"\bocf-exit-reason:(?P<why>.+)|\bstderr:.*?\bERROR: (?P<error>.+)")
 HEALTHY = ("0", "7", "8")  # of a monitor: running, stopped, promoted; unless the agent gives a reason
 
 

@@ -6,16 +6,18 @@
 Source: pcs/resource.py of pcs 0.9 to 0.12.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "pcs resource failcount"
 HOLDS = ()
-BEGINS = re.compile(r"[ \t]*(?:Failcounts|No failcounts) for ")
-HEADING = re.compile(r"\s*Failcounts for .*?(?:resource )?'?(?P<name>[\w.:-]+)'?(?: on node '(?P<node>[^']+)')?\s*$")
-COUNT = re.compile(r"\s*(?P<node>[\w.-]+): (?P<count>[1-9]\d*|INFINITY)\s*$")
+BEGINS = compile_lazily(r"[ \t]*(?:Failcounts|No failcounts) for ")
+HEADING = compile_lazily(
+    r"\s*Failcounts for .*?(?:resource )?'?(?P<name>[\w.:-]+)'?(?: on node '(?P<node>[^']+)')?\s*$"
+)
+COUNT = compile_lazily(r"\s*(?P<node>[\w.-]+): (?P<count>[1-9]\d*|INFINITY)\s*$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

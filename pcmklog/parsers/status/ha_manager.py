@@ -8,21 +8,21 @@
 Source: src/PVE/API2/HA/Status.pm and src/PVE/HA/Tools.pm of pve-ha-manager.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "ha-manager status"
 HOLDS = ()
-ALONE = re.compile(r"[ \t]*service (?:vm|ct):\d+ \([\w.-]+, [a-z_ ]+\)")
-BEGINS = re.compile(
+ALONE = compile_lazily(r"[ \t]*service (?:vm|ct):\d+ \([\w.-]+, [a-z_ ]+\)")
+BEGINS = compile_lazily(
     r"[ \t]*(?:quorum (?:OK[ \t]*$|No quorum on node ')"
     r"|(?:master|lrm) [\w.-]+ \([a-z][^()]*, [A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}\))"
 )
-QUORUM = re.compile(r"\s*quorum (?:(?P<ok>OK)|No quorum on node '(?P<node>[^']+)')")
-MANAGER = re.compile(r"\s*(?P<role>master|lrm) (?P<node>[\w.-]+) \((?P<state>[^()]*?)(?:, (?P<at>[A-Z][^()]*))?\)")
-SERVICE = re.compile(r"\s*service (?P<name>\S+) \((?P<node>[\w.-]+), (?P<state>[\w ]+)\)")
+QUORUM = compile_lazily(r"\s*quorum (?:(?P<ok>OK)|No quorum on node '(?P<node>[^']+)')")
+MANAGER = compile_lazily(r"\s*(?P<role>master|lrm) (?P<node>[\w.-]+) \((?P<state>[^()]*?)(?:, (?P<at>[A-Z][^()]*))?\)")
+SERVICE = compile_lazily(r"\s*service (?P<name>\S+) \((?P<node>[\w.-]+), (?P<state>[\w ]+)\)")
 MAINTENANCE = ("maintenance", "disarm")
 STATES = {
     "error": "failed",

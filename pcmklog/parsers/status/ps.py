@@ -7,9 +7,9 @@ A daemon of Pacemaker whose parent has ended belongs to process 1.
 Source: src/ps/output.c of procps, mcp/pacemaker.c and daemons/pacemakerd/pcmkd_subdaemons.c of Pacemaker.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 from pcmklog.words import listing
 
@@ -23,11 +23,11 @@ HOLDS = ()
 FULL = r"[\w+-]+[ \t]+(?:\d+[ \t]+){3}(?:\S+[ \t]+){2}[\d:-]+[ \t]+"  # ps -ef
 LONG = r"[\w+-]+[ \t]+\d+[ \t]+(?:[\d.]+[ \t]+){4}(?:\S+[ \t]+){3}[\d:]+[ \t]+"  # ps aux
 PROGRAM = rf"(?:/\S+/)(?:pacemaker|heartbeat|s?bin)/(?:{CHILDREN}|{PARENTS})\b"
-BEGINS = re.compile(rf"[ \t]*(?:{FULL}|{LONG}){PROGRAM}")
-CHILD = re.compile(
+BEGINS = compile_lazily(rf"[ \t]*(?:{FULL}|{LONG}){PROGRAM}")
+CHILD = compile_lazily(
     rf"\s*[\w+-]+\s+(?P<pid>\d+)\s+(?P<parent>[\d.]+)\s.*?/(?:pacemaker|heartbeat)/(?P<name>{CHILDREN})\b"
 )
-PARENT = re.compile(rf"/(?:{PARENTS})\b")
+PARENT = compile_lazily(rf"/(?:{PARENTS})\b")
 SEVERAL = 3  # daemons: a search for one does not show the parent
 
 

@@ -12,33 +12,34 @@ qemu-server, src/PVE/LXC/Migrate.pm of pve-container.
 import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "the task log of Proxmox VE"
 HOLDS = ()
 DATED = r"[ \t*]*\d{4}-\d\d-\d\d \d\d:\d\d:\d\d "
-BEGINS = re.compile(rf"[ \t*]*task started by HA resource agent|{DATED}starting migration of (?:VM|CT) \d+ ")
+BEGINS = compile_lazily(rf"[ \t*]*task started by HA resource agent|{DATED}starting migration of (?:VM|CT) \d+ ")
 # Somebody pastes only the end of it.
 # Any task of a guest or its storage; people stop tasks, and backups and updates are none of the cluster's.
-ALONE = re.compile(
+ALONE = compile_lazily(
     rf"{DATED}.*(?:vm|subvol|base)-\d+-|{DATED}ERROR: (?:migration aborted|online migrate failure)"
     r"|[ \t*]*TASK ERROR: (?!job errors|interrupted|stopped|received interrupt|"
     r".*(?i:quorum|backup|vzdump|\bapt\b|acme|cert))"
 )
-GUEST = re.compile(r"\b(?P<kind>VM|CT) (?P<id>\d+)\b")
-VOLUME = re.compile(r"\b(?P<kind>vm|subvol|base)-(?P<id>\d+)-(?P<use>disk|cloudinit|state)")
+GUEST = compile_lazily(r"\b(?P<kind>VM|CT) (?P<id>\d+)\b")
+VOLUME = compile_lazily(r"\b(?P<kind>vm|subvol|base)-(?P<id>\d+)-(?P<use>disk|cloudinit|state)")
 KINDS = {"VM": "vm:", "CT": "ct:", "subvol": "ct:", "cloudinit": "vm:", "state": "vm:"}  # `vm-` has disks of both
-ERROR = re.compile(r"[ \t*]*(?:(?P<at>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) )?(?P<task>TASK )?ERROR: (?P<text>.+)")
-ENDS = re.compile(r"[ \t*]*TASK (?:ERROR|OK|WARNINGS)")
-MOVES = re.compile(r"\bmigrat(?:ion|e)\b")
-STARTS = re.compile(r"start failed|no such|not exist|not online|not available|volume|storage|activate|zvol|\bkvm\b")
+ERROR = compile_lazily(r"[ \t*]*(?:(?P<at>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) )?(?P<task>TASK )?ERROR: (?P<text>.+)")
+ENDS = compile_lazily(r"[ \t*]*TASK (?:ERROR|OK|WARNINGS)")
+MOVES = compile_lazily(r"\bmigrat(?:ion|e)\b")
+STARTS = compile_lazily(r"start failed|no such|not exist|not online|not available|volume|storage|activate|zvol|\bkvm\b")
 # What another program said before the task gave up; the task itself names the command that failed, not why.
-CAUSE = re.compile(
+CAUSE = compile_lazily(
     r"(?i)already exists|no such |does not exist|verification failed|permission denied|connection (?:refused|timed out)"
     r"|no route to host|no space left|out of space|not available on"
 )
-COMMAND = re.compile(r"(?: - |: )(?:command '.*|exit code \d+|got signal \d+)$")
-LEAD = re.compile(rf"(?:{DATED})?(?:(?:TASK )?ERROR: )?")
+COMMAND = compile_lazily(r"(?: - |: )(?:command '.*|exit code \d+|got signal \d+)$")
+LEAD = compile_lazily(rf"(?:{DATED})?(?:(?:TASK )?ERROR: )?")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

@@ -6,21 +6,21 @@
 Source: qdevices/qdevice-net-ipc-cmd.c and qdevices/qnetd-ipc-cmd.c of corosync-qdevice.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-qdevice-tool"
 SERVER = "corosync-qnetd-tool"
 HOLDS = ()
-BEGINS = re.compile(r'[ \t]*(?:Qdevice(?:-net)? information\b|QNetd (?:host|address):\s|Cluster "[^"]+":[ \t]*$)')
-STATE = re.compile(r"\s*State:\s+(?P<state>Connect(?:ing| failed)|Disconnected)\b")
-CLUSTER = re.compile(r'\s*Cluster "(?P<name>[^"]+)"')
-NODE = re.compile(r"\s*Node ID (?P<id>\d+):")
-NO_VOTE = re.compile(r"\s*Vote:\s+(?:NACK\b|.*\(NACK\))")
-NO_POLL = re.compile(r"\s*Poll timer running:\s+Yes\s*$")  # with the vote, `(cast vote)` follows
-NOBODY = re.compile(r"\s*Connected clients:\s+0\b")
+BEGINS = compile_lazily(r'[ \t]*(?:Qdevice(?:-net)? information\b|QNetd (?:host|address):\s|Cluster "[^"]+":[ \t]*$)')
+STATE = compile_lazily(r"\s*State:\s+(?P<state>Connect(?:ing| failed)|Disconnected)\b")
+CLUSTER = compile_lazily(r'\s*Cluster "(?P<name>[^"]+)"')
+NODE = compile_lazily(r"\s*Node ID (?P<id>\d+):")
+NO_VOTE = compile_lazily(r"\s*Vote:\s+(?:NACK\b|.*\(NACK\))")
+NO_POLL = compile_lazily(r"\s*Poll timer running:\s+Yes\s*$")  # with the vote, `(cast vote)` follows
+NOBODY = compile_lazily(r"\s*Connected clients:\s+0\b")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

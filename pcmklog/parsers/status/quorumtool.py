@@ -10,21 +10,22 @@ Source: tools/corosync-quorumtool.c of Corosync 1.4, 2.4 and 3.1.
 import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time, read_pairs
 
 TOOL = "corosync-quorumtool"
 HOLDS = ()
-ALONE = re.compile(
+ALONE = compile_lazily(
     r"[ \t]*(?:(?:Votequorum|Membership) information[ \t]*$|(?:Expected|Total) votes: +\d"
     r"|Quorum: +\d+ +Activity blocked|Nodeid +Votes +(?:Qdevice +)?Name[ \t]*$)"
 )
-BEGINS = re.compile(r"[ \t]*(?:Cluster information[ \t]*$|Quorum information[ \t]*$|Quorate:\s+(?:Yes|No)\b)")
-MEMBER = re.compile(
+BEGINS = compile_lazily(r"[ \t]*(?:Cluster information[ \t]*$|Quorum information[ \t]*$|Quorate:\s+(?:Yes|No)\b)")
+MEMBER = compile_lazily(
     r"\s*(?:0x[\da-f]{8}|\d+)\s+(?P<votes>\d+|NW)\s+(?:(?P<device>[A-Z]+(?:,[A-Z]+)*)\s+)?"
     r"(?P<name>[^\s(]+(?: \[[^\]]+\])?)(?P<local> \(local\))?\s*$"
 )
-DEVICE = re.compile(r"\s*(?:0x0{8}|0)\s+(?P<cast>\d{1,9})\s+\S+(?: \(votes (?P<votes>\d{1,9})\))?\s*$")
-NEEDED = re.compile(r"\d{1,9}\b")
+DEVICE = compile_lazily(r"\s*(?:0x0{8}|0)\s+(?P<cast>\d{1,9})\s+\S+(?: \(votes (?P<votes>\d{1,9})\))?\s*$")
+NEEDED = compile_lazily(r"\d{1,9}\b")
 MOVING = ("LastManStanding", "AutoTieBreaker")  # with these flags more than the votes decides
 
 

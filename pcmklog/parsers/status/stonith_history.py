@@ -6,20 +6,20 @@
 Sources: tools/stonith_admin.c (1.1.9 to 2.0.2), lib/fencing/st_output.c (2.0.3 and later).
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._operations import read_fencing_entry
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, join_continued_lines
 
 TOOL = "stonith_admin --history"
 HOLDS = ()
-BEGINS = re.compile(
+BEGINS = compile_lazily(
     r"[ \t]*(?:\* )?(?:(?:This node|\S+) (?:was able|failed|succeeded) [\w ]+ node \S+ on behalf of"
     r"|[\w-]+ of \S+ (?:(?:failed|successful|pending)(?: \([^\n]*\))? ?: (?:delegate|client)="
     r"|(?:by \S+ )?for \S+@\S+ (?:last )?(?:failed|successful|pending)))"
 )
-CONTINUED = re.compile(r"\s*(?:last-failed|last-successful|completed)=")
+CONTINUED = compile_lazily(r"\s*(?:last-failed|last-successful|completed)=")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

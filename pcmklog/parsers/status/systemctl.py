@@ -6,29 +6,29 @@
 Source: src/systemctl/systemctl-show.c of systemd.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status import answers
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "systemctl status"
 HOLDS = ()
 UNNAMED = "a service"
-ALONE = re.compile(r"[ \t]*Active: (?:failed \(Result: |deactivating \((?:stop|final))")
+ALONE = compile_lazily(r"[ \t]*Active: (?:failed \(Result: |deactivating \((?:stop|final))")
 UNITS = answers.UNITS
-BEGINS = re.compile(rf"[ \t]*(?:\S+ )?(?:{UNITS})\.service - ")
-UNIT = re.compile(rf"\s*(?:\S+ )?(?P<unit>{UNITS})\.service - ")
-COMMAND = re.compile(rf"(?:sudo )?systemctl (?:-\S+ )*status (?:-\S+ )*(?P<unit>{UNITS})(?:\.service)?(?: -\S+)*")
-TURNING = re.compile(
+BEGINS = compile_lazily(rf"[ \t]*(?:\S+ )?(?:{UNITS})\.service - ")
+UNIT = compile_lazily(rf"\s*(?:\S+ )?(?P<unit>{UNITS})\.service - ")
+COMMAND = compile_lazily(rf"(?:sudo )?systemctl (?:-\S+ )*status (?:-\S+ )*(?P<unit>{UNITS})(?:\.service)?(?: -\S+)*")
+TURNING = compile_lazily(
     r"(?P<way>de)?activating \((?!auto-restart).*; (?P<since>(?:.* )?\d+(?:min|h|days?|weeks?|months?)\b.*) ago"
 )
-ACTIVE = re.compile(r"\s*Active: (?P<state>\w+) ?(?:\((?:Result: )?(?P<result>[^)]*)\))?")
-AGAIN = re.compile(r"activating \(auto-restart\)(?: \(Result: (?P<result>[^)]*)\))?")
+ACTIVE = compile_lazily(r"\s*Active: (?P<state>\w+) ?(?:\((?:Result: )?(?P<result>[^)]*)\))?")
+AGAIN = compile_lazily(r"activating \(auto-restart\)(?: \(Result: (?P<result>[^)]*)\))?")
 RESULTS = {"exited": "exit-code", "killed": "signal", "dumped": "core-dump"}  # systemd's words for it
 CLEAN = ("exited, 0/SUCCESS", "exited, 0", "killed, TERM")
-PROCESS = re.compile(r"\s*(?:Main PID|Process): .*code=(?P<code>\w+), (?:status|signal)=(?P<status>[^)\s]+)\)")
-MEMBER = re.compile(r"[\s│|]*(?:[├└]─|[|`]-) *\d+ \"?(?:\S*/)?(?P<program>[\w.-]+)")  # of the unit's control group
+PROCESS = compile_lazily(r"\s*(?:Main PID|Process): .*code=(?P<code>\w+), (?:status|signal)=(?P<status>[^)\s]+)\)")
+MEMBER = compile_lazily(r"[\s│|]*(?:[├└]─|[|`]-) *\d+ \"?(?:\S*/)?(?P<program>[\w.-]+)")  # of the unit's control group
 DAEMONS = {"pacemaker": "pacemakerd", "pacemaker_remote": "pacemaker-remoted"}  # the others are named like their unit
 
 

@@ -2,6 +2,7 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.stamps import ZONES
 
 
@@ -47,7 +48,7 @@ CLOCK = (
     rb"(?:(?: |\xe2\x80\xaf)?(?P<half>[AaPp])(?:\.? ?)[Mm]\b\.?)?(?: Uhr\b)?"
 )
 ZONE = rb"(?: ?(?P<%s>Z\b|[+-]\d\d(?::?\d\d)?(?!\d)|" + rb"|".join(ZONES) + rb")\b)?"
-TIME = re.compile(
+TIME = compile_lazily(
     rb"(?P<day>(?:19|20)\d\d[01]\d[0-3]\d)[T_-]?(?P<time>[012]\d[0-5]\d[0-6]\d)(?:[.,](?P<part>\d{1,9}))?(?!\d)"
     + ZONE % b"zone2"
     + rb"|(?:(?:" + WORD + rb"\.?,?[ ]+)?" + DATE
@@ -56,9 +57,9 @@ TIME = re.compile(
     rb"|(?P<epoch>1\d{9})(?P<finer>\d{3}|\d{6}|\d{9})?(?:\.(?P<decimals>\d{1,9}))?(?![\d.])"
 )  # fmt: skip
 # Whatever TIME matches has this in it.
-PART_OF_TIME = re.compile(rb"\d(?:" + HOUR + rb"[0-5]\d|\d{7})")
+PART_OF_TIME = compile_lazily(rb"\d(?:" + HOUR + rb"[0-5]\d|\d{7})")
 # Where a time may begin inside a line, told without reading it.
-ANCHOR = re.compile(
+ANCHOR = compile_lazily(
     rb"(?<![A-Za-z\d.])(?=[A-Za-z\x80-\xff]{3,20}\.?[ \t]{1,2}\d|\d{4}[-/.]\d\d[-/.]\d\d|(?:19|20)\d{6}[ T_-]?\d"
     rb"|\d\d?[-/.]\d\d?[-/.]\d\d|\d\d?\.\d\d?\.[ ]\d\d?:"
     rb"|\d\d?[ ./-]{1,2}(?:de )?[A-Za-z\x80-\xff]{3}|\d{4} [A-Za-z\x80-\xff]{3}"

@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.month_names import NAMES, load_foreign_months
 from pcmklog.parsers.timestamps.spellings import TIME
 from pcmklog.parsers.timestamps.stamps import MONTHS, ZONES
@@ -21,7 +22,7 @@ FULL = b"january february march april may june july august september october nov
 DAY_FIRST, MONTH_FIRST, YEAR_FIRST = "day/month", "month/day", "year/month/day"
 
 # What stands before minute and second, these, their fraction, and as much as may still belong to a time.
-AROUND_MINUTES = re.compile(
+AROUND_MINUTES = compile_lazily(
     rb"(.{0,48}?\d:)([0-5]\d:[0-5]\d)(?![\d:])(?>(?:([.,])(\d{1,9}+))?)([^\[:]{0,24}+(?:\[|: |\Z)|.{0,24})", re.DOTALL
 )
 ANY_MINUTES = b"59:58"

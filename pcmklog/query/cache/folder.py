@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import shutil
 import stat
 import time
@@ -10,13 +9,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.packaged import locate_user_cache
 from pcmklog.database import atomic_write
 
 MAX_BYTES = 2 << 30
 MAX_UNUSED_S = 2 * 86400
 MANIFEST = "entry.json"
-ENTRY_NAME = re.compile(r"[0-9a-f]{32}")
+ENTRY_NAME = compile_lazily(r"[0-9a-f]{32}")
 PRIVATE_FOLDER = 0o700
 
 

@@ -12,6 +12,7 @@ from typing import Literal, NamedTuple
 from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock, fence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.notes.labels import (
     BULLET,
@@ -35,22 +36,22 @@ Kind = Literal["heading", "label", "item", "text", "command", "code", "warning"]
 
 MAX_DEPTH, MAX_UNCLOSED = 40, 20
 CODE_INDENT = 4
-LIST_ITEM = re.compile(r"(?:[-*+]|[0-9]{1,3}[.)])[ \t]+\S")
-RULER = re.compile(r"(?:[-*_=] ?){3,}")
+LIST_ITEM = compile_lazily(r"(?:[-*+]|[0-9]{1,3}[.)])[ \t]+\S")
+RULER = compile_lazily(r"(?:[-*_=] ?){3,}")
 JIRA_TAG = r"(?<![$\\{])\{(?P<tag>code|noformat)(?::[^{}]{0,200})?\}"
-FENCE = re.compile(rf"`{{3,}}[^`]*$|~{{3,}}|{JIRA_TAG}")
+FENCE = compile_lazily(rf"`{{3,}}[^`]*$|~{{3,}}|{JIRA_TAG}")
 MARKUP = (
     r"(?<!`)(?P<ticks>`{1,9})(?!`)(?P<span>.+?)(?<!`)(?P=ticks)(?!`)|(?P<comment><!--)"
     rf"|(?P<fence>^`{{3,}}[^`]*$|^~{{3,}}.*|(?<!`)`{{3,}}[\w-]*\s*$)|{JIRA_TAG}"
     r"""|(?<![\w$/='"])\{\{(?P<mono>[^\s`{][^`]{0,500}?)(?<!\s)\}\}(?!\})"""
 )
-IN_PROSE, IN_EVIDENCE = re.compile(MARKUP), re.compile(rf'{MARKUP}|(?<!\w)["“](?!\s)[^"“”]*["”]')
-NESTED_SPAN = re.compile(r"`([^`]+[ =]`[^`\s][^`]*`[^`]*)`\s*")  # a command in backticks that has some itself
-HERE_DOCUMENT = re.compile(r"""(?<!<)<<-? ?['"\\]?(\w+)""")
-WORDS = re.compile(r"[\w ,]+")
-BOLD = re.compile(r"(`[^`]+`)|(?<![\w*/])\*\*(?![\s*/])((?:`[^`]+`|[^`]){1,300}?)(?<![\s/])\*\*(?![\w*])")
-NAMED_LANGUAGE = re.compile(rf"(?:[`~]+ *|\{{code:)(?!(?:bash|shell|console)\b)({LANGUAGE})\}}?\s*")
-YAML_LIST = re.compile(r"- [a-z_]+:.*\n[a-z_.]+:")
+IN_PROSE, IN_EVIDENCE = compile_lazily(MARKUP), compile_lazily(rf'{MARKUP}|(?<!\w)["“](?!\s)[^"“”]*["”]')
+NESTED_SPAN = compile_lazily(r"`([^`]+[ =]`[^`\s][^`]*`[^`]*)`\s*")  # a command in backticks that has some itself
+HERE_DOCUMENT = compile_lazily(r"""(?<!<)<<-? ?['"\\]?(\w+)""")
+WORDS = compile_lazily(r"[\w ,]+")
+BOLD = compile_lazily(r"(`[^`]+`)|(?<![\w*/])\*\*(?![\s*/])((?:`[^`]+`|[^`]){1,300}?)(?<![\s/])\*\*(?![\w*])")
+NAMED_LANGUAGE = compile_lazily(rf"(?:[`~]+ *|\{{code:)(?!(?:bash|shell|console)\b)({LANGUAGE})\}}?\s*")
+YAML_LIST = compile_lazily(r"- [a-z_]+:.*\n[a-z_.]+:")
 
 
 class Block(NamedTuple):

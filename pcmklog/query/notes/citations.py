@@ -9,6 +9,7 @@ from itertools import accumulate, takewhile
 from math import inf
 
 from pcmklog.common.automata import TextFinder
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_citation
@@ -20,18 +21,20 @@ from pcmklog.report.wording import flatten_text, flatten_texts
 from pcmklog.words import format_iso
 
 QUOTES = "\"'`\u201c\u201d\u201e\u2018\u2019«»"
-PLACE = re.compile(r"""[`*(\[]{0,3}(?P<place>[^"]{1,600}?:\d{1,12}(?:-\d{1,12})?)[`*)\]]{0,3}[:,.]?(?:\s|$|(?=["“]))""")
-QUOTED = re.compile(rf"[-\u2013\u2014>: ]{{0,4}}(?:[\"“„«](.*)[\"”“»]|[{QUOTES}](.*)[{QUOTES}])(?P<remark>.*)")
+PLACE = compile_lazily(
+    r"""[`*(\[]{0,3}(?P<place>[^"]{1,600}?:\d{1,12}(?:-\d{1,12})?)[`*)\]]{0,3}[:,.]?(?:\s|$|(?=["“]))"""
+)
+QUOTED = compile_lazily(rf"[-\u2013\u2014>: ]{{0,4}}(?:[\"“„«](.*)[\"”“»]|[{QUOTES}](.*)[{QUOTES}])(?P<remark>.*)")
 MARK_FAMILIES = ('"“”„«»', "'\u2018\u2019", "`")
-GAP = re.compile(rf"\[(?:\.\.\.|…)\]|\.\.\.|…|{re.escape(HIDDEN)}")
-PROGRAM = re.compile(r"^([\w.()@/-]+): ")  # our lists leave out the pid and the level behind it
-SETTING = re.compile(r"""([\w#.-]+)(?:=|: )([^\s"'…]+)""")
-ATTRIBUTES = re.compile(r"""[\w-]+=[^\s"'…]+(?: [\w-]+=[^\s"'…]+)+""")
+GAP = compile_lazily(rf"\[(?:\.\.\.|…)\]|\.\.\.|…|{re.escape(HIDDEN)}")
+PROGRAM = compile_lazily(r"^([\w.()@/-]+): ")  # our lists leave out the pid and the level behind it
+SETTING = compile_lazily(r"""([\w#.-]+)(?:=|: )([^\s"'…]+)""")
+ATTRIBUTES = compile_lazily(r"""[\w-]+=[^\s"'…]+(?: [\w-]+=[^\s"'…]+)+""")
 XML_FORMS = ('name="{0}"…value="{1}"', 'value="{1}"…name="{0}"', '{0}="{1}"')
 SAME_SIGNS = str.maketrans(QUOTES + "\u2010\u2011", '"' * len(QUOTES) + "--")
 MAX_SPAN, MAX_SECTION, BATCH_LINES = 50, 300, 5000
-MEMBERSHIP_FILE = re.compile(r"(?:corosync|cluster)\.conf[^/]*$")
-CIB_DIFF = re.compile(r"\b(?:cib|pacemaker-based)\b.*\s(?:Diff: |\+\+? |-- )")
+MEMBERSHIP_FILE = compile_lazily(r"(?:corosync|cluster)\.conf[^/]*$")
+CIB_DIFF = compile_lazily(r"\b(?:cib|pacemaker-based)\b.*\s(?:Diff: |\+\+? |-- )")
 
 
 class Quotation:

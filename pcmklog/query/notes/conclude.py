@@ -1,9 +1,9 @@
 """Tie the sections of notes to the incidents of a report, and check what can be checked: the key `case_notes`."""
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
@@ -43,10 +43,10 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Stage, plan_actions
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
-NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
+NO = compile_lazily(r"(?i)(?:no|none|nothing|n/a|-)\.?")
 OMITTED = "The customer's post-mortem omits this text."
 KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
-CITED_EVENT = re.compile(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
+CITED_EVENT = compile_lazily(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
 BELOW_HEADING = 'below the heading of an incident of this report, such as "## i1"'
 
 

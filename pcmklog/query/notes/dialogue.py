@@ -1,10 +1,10 @@
 """Ask a language model for notes, check them, and send them back once if they fail."""
 
-import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.examined import Examined
@@ -17,7 +17,7 @@ from pcmklog.report.privacy.identity.restore import restore_names
 from pcmklog.report.wording import escape_controls
 from pcmklog.words import shown_in
 
-THINKING = re.compile(r"(?s)\A\s*(?:<think>.*?(?:</think>|\Z)|Thinking\.\.\.\n.*?\.\.\.done thinking\.)")
+THINKING = compile_lazily(r"(?s)\A\s*(?:<think>.*?(?:</think>|\Z)|Thinking\.\.\.\n.*?\.\.\.done thinking\.)")
 MAX_RETURNED, MAX_OBJECTIONS = 6_000, 10  # characters of the first answer, and lines on it
 OWN_LABELS = ("author", *ZONE_LABELS)  # pcmklog writes the header itself
 RETRY = """{prompt}

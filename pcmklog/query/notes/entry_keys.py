@@ -4,16 +4,17 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE
 from pcmklog.report.paths import match_paths, split_path
 from pcmklog.words import list_first
 
-KEY = re.compile(r"(?s)`?(?P<key>.{1,600}?:\d{1,12}Z?(?:#\d{1,3})?)`?[:,;.]?(?:\s+(?P<text>.*))?")
+KEY = compile_lazily(r"(?s)`?(?P<key>.{1,600}?:\d{1,12}Z?(?:#\d{1,3})?)`?[:,;.]?(?:\s+(?P<text>.*))?")
 BARE_KEY = r"[^\s`,;:]*[^\W\d][^\s`,;:]*(?::\d\d)?:\d{1,12}Z?(?:#\d{1,3})?(?![\w:-])"
 """A key without spaces.  It has a letter, unlike a time of day or an IP address."""
-FURTHER_KEY = re.compile(rf"(?:(?:and|[,;&+])\s+)?`?(?P<key>{BARE_KEY})`?[:,;.]?(?:\s+|$)")
-BARE_NUMBER = re.compile(r"(?:and )?(\d+)(?=$|[,;.]| and \d)")
+FURTHER_KEY = compile_lazily(rf"(?:(?:and|[,;&+])\s+)?`?(?P<key>{BARE_KEY})`?[:,;.]?(?:\s+|$)")
+BARE_NUMBER = compile_lazily(r"(?:and )?(\d+)(?=$|[,;.]| and \d)")
 MAX_CANDIDATES = 3
 
 

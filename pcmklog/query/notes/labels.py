@@ -2,6 +2,7 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.notes.anchors import is_anchor
 
 LABELS = {
@@ -25,12 +26,12 @@ TIMELINE_EDITS = ("hidden_entries", "reworded_entries", "kept_entries")
 WITHHELD = "withheld"  # the label of text that got a warning, and that only an engineer sees
 PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry", "kept_entries": "Keep entry"}  # not for customers
 ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
-BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
-LABEL = re.compile(
+BULLET = compile_lazily(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
+LABEL = compile_lazily(
     r"(?P<bold>[*_]{0,3})(?P<name>(?i:still at risk)|[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)"
     r"(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"
 )
-HEADING = re.compile(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
+HEADING = compile_lazily(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
 INCIDENT_LEVEL = 2
 MODEL_AUTHOR = "a language model"  # how the first `Author` of a model's notes begins
 

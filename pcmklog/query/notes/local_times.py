@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import NODE, choose_display_zone, find_shared_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.notes.labels import HEADER, PRIVATE, WITHHELD
@@ -22,9 +23,9 @@ from pcmklog.words import IN_UTC, NODE_TIME, Zone
 
 NOT_PROSE = (*HEADER, *PRIVATE, WITHHELD, "evidence")
 CLOCK = r"(?:[01]?\d|2[0-3]):[0-5]\d(?::[0-5]\d)?(?:\.\d+)?(?: ?[ap]m\b)?"
-PERIOD = re.compile(rf"(?<![\w:.+/-])(?P<first>{CLOCK})(?:(?: to | and | ?[-\u2013] ?){CLOCK})?(?!:?\d)")
+PERIOD = compile_lazily(rf"(?<![\w:.+/-])(?P<first>{CLOCK})(?:(?: to | and | ?[-\u2013] ?){CLOCK})?(?!:?\d)")
 """A time of day or a range of two.  A zone after the range applies to both of its times."""
-QUOTATION = re.compile(r'`[^`\n]*`|"[^"\n]*"')
+QUOTATION = compile_lazily(r'`[^`\n]*`|"[^"\n]*"')
 
 
 def find_stated_zone(

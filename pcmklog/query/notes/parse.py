@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pcmklog.common.decoding import decode_text
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.query.notes.labels import (
@@ -34,9 +35,9 @@ if TYPE_CHECKING:
 
 MAX_BYTES, MAX_FIELDS = 200_000, 500
 UNKNOWN = "unknown"
-ENTRY = re.compile(r"(?:\d{4}-\S+ )?\S*:\d")  # how a citation or a time begins
-SHORT_COMMAND = re.compile(r"(?=.{1,60}\Z)[^\s`#]+(?: [^\s`#]+)*")  # a line that the views need not wrap
-CASE_NUMBER = re.compile(r"(?:\S+ )?\S*\d{3}\S*(?: \d+)*")
+ENTRY = compile_lazily(r"(?:\d{4}-\S+ )?\S*:\d")  # how a citation or a time begins
+SHORT_COMMAND = compile_lazily(r"(?=.{1,60}\Z)[^\s`#]+(?: [^\s`#]+)*")  # a line that the views need not wrap
+CASE_NUMBER = compile_lazily(r"(?:\S+ )?\S*\d{3}\S*(?: \d+)*")
 INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\x1a"))
 
 

@@ -7,6 +7,7 @@ import json
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.notes.note_types import EditAction, PartEdit
 
 if TYPE_CHECKING:
@@ -18,11 +19,11 @@ ACTIONS: dict[str, EditAction] = {
 }  # fmt: skip
 STRING = r'"(?:[^"\\\n]|\\.)*+"'
 # This also finds a damaged line, whose text must not reach the customer as a remark.
-LINES = re.compile(
+LINES = compile_lazily(
     rf'(?im)^[ \t>*_-]*+(?P<label>{"|".join(ACTIONS)})[*_: ]++(?P<value>["“].*(?:\n[ >]++["“].*)*)'
     r"|^Report zone: *(?P<zone>\S+) *$"
 )
-VALUE = re.compile(
+VALUE = compile_lazily(
     rf"(?P<key>{STRING})(?: *=> *(?P<texts>{STRING}(?:(?: *\| *| *\n[ >]+){STRING})*+))?"
     r"(?P<confirmed> *\(no password\))?\s*"
 )

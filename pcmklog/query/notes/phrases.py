@@ -3,13 +3,14 @@
 import re
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 
 WORDS = packaged.table("pcmklog.query.notes", "phrases.toml")
 PROGRAMS, PROSE = frozenset(WORDS["programs"].split()), frozenset(WORDS["prose"].split())
-PROMPT = re.compile(r"(?:\$|\[[\w.-]+@[^\]]+\][#$]|[\w.@-]+:[~/]\S* ?[#$]) \S")
-CALL = re.compile(r"[a-z/][\w./-]* (?:\S+ )?--?[a-zA-Z]|\./\w|(?:/\w+)*/s?bin/\w")
-LITERAL = re.compile(r"""(?<!\w)'[^']*'|"[^"]*"| # .*""")
-SENTENCE_END = re.compile(r"""[\w)`"'][.!?]$|。$""")
+PROMPT = compile_lazily(r"(?:\$|\[[\w.-]+@[^\]]+\][#$]|[\w.@-]+:[~/]\S* ?[#$]) \S")
+CALL = compile_lazily(r"[a-z/][\w./-]* (?:\S+ )?--?[a-zA-Z]|\./\w|(?:/\w+)*/s?bin/\w")
+LITERAL = compile_lazily(r"""(?<!\w)'[^']*'|"[^"]*"| # .*""")
+SENTENCE_END = compile_lazily(r"""[\w)`"'][.!?]$|。$""")
 
 
 def is_sentence(line: str) -> bool:

@@ -3,6 +3,7 @@
 import re
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.spelling import count_edits
 from pcmklog.query.notes.entry_keys import BARE_KEY
 from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADING, LABELS
@@ -24,12 +25,12 @@ OTHER_FORMS = {
 SENTENCE_OPENERS = ("now", "note")  # without a colon, these are ordinary words
 MAX_SHORT_LABEL = 4  # letters; another letter makes another word of such a label
 
-OPENING = re.compile(
+OPENING = compile_lazily(
     r"[*_`]*(?P<words>[A-Za-z][A-Za-z _-]{1,30}?)"
     rf"(?:[*_`]* *(?P<colon>[:\uff1a])(?!//)(?:[*_`]+(?!\S))?|[*_`]*(?: *[;=]| +[-\u2013\u2014](?= )|$)|[*_`]+(?= )"
     rf"|[,.]?(?= +(?:`?{BARE_KEY}|\d\d?:\d\d)))\s*(?P<value>.*)"
 )
-SENTENCE_AFTER_LABEL = re.compile(
+SENTENCE_AFTER_LABEL = compile_lazily(
     r"(?P<words>Rejected(?=,? (?:because|since|as|the|this|pcmklog)\b)|(?:Rejected|Cause)(?= [A-Z][a-z]* ))"
     r"(?P<value>.*)"
 )

@@ -4,6 +4,7 @@ import re
 from contextlib import suppress
 from datetime import datetime, timedelta, timezone, tzinfo
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
@@ -13,15 +14,15 @@ from pcmklog.query.timeline.time_parser import DAY, TimeContext, list_readings, 
 from pcmklog.report.notes.note_types import NotedEvent
 from pcmklog.words import Zone, format_iso
 
-TIME = re.compile(r"(?i)[*`]{0,2}((?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?)[*`]{0,2}")
-ZONE = re.compile(
+TIME = compile_lazily(r"(?i)[*`]{0,2}((?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?)[*`]{0,2}")
+ZONE = compile_lazily(
     r" ?[(\[]?(?:(?P<offset>(?i:UTC|GMT) ?[+\u2212-]\d\d?(?::?\d\d)?|[+-]\d\d:?\d\d|(?<! )\+\d\d)"
     r"|(?P<place>(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US)/[\w/+-]+)"
     r"|(?P<vague>[ECMPL]T|(?:local|our|their|my|[A-Z][A-Za-z]+(?<![A-Z]{3})) time(?! out)|local(?=\))"
     r"|Eastern|Pacific|[A-Z]{2,3}T[+-]\d[\d:.]*|UTC[+-]\S+)"
     r"|(?P<name>[A-Z]{3,5}|(?i:z|utc|gmt|ces?t)))[)\]]?(?=[*`]{0,2}[:,]?\s)"
 )
-TEXT = re.compile(r"(?s)[*`]{0,2}[:,]?\s+(?:[-\u2013\u2014] )?(.+)")
+TEXT = compile_lazily(r"(?s)[*`]{0,2}[:,]?\s+(?:[-\u2013\u2014] )?(.+)")
 
 
 def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:

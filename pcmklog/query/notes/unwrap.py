@@ -4,13 +4,13 @@ At the margin it erases the begun word, breaks the line, and prints that word ag
 line is printed again without being erased.
 """
 
-import re
-
 from rich.cells import cell_len
+
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARGIN, LONGEST_WORD = 75, 70  # columns, where the output is no terminal
 LINE_BREAK = "\x1b[K\n"
-ERASED_WORD = re.compile(r"\x1b\[(\d{1,3})D\x1b\[K\n")
+ERASED_WORD = compile_lazily(r"\x1b\[(\d{1,3})D\x1b\[K\n")
 
 
 def undo_wrapping(text: str) -> str:

@@ -6,6 +6,7 @@ from itertools import chain, islice
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.line_copies import TIME_AND_HOST, CopyCounter
 from pcmklog.query.search.candidates import Candidate, CandidateFinder
@@ -18,7 +19,7 @@ from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.wording import LOG_LINE, flatten_text, shorten
 from pcmklog.store import Store
 
-BLANKS = re.compile(r"\s+")
+BLANKS = compile_lazily(r"\s+")
 BATCH_LINES = 250  # about a page
 MAX_GAP = 8  # lines between two candidates that are masked with them, since each reading looks at the lines above
 MARGIN = 100  # characters that a long line keeps of its beginning, and on each side of the match

@@ -4,7 +4,6 @@ A line that begins with a usual timestamp rarely depends on its neighbours.  Suc
 with those of other chunks, which costs far less than to read every chunk that has a match.
 """
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime
 from itertools import groupby
@@ -14,6 +13,7 @@ from zoneinfo import ZoneInfo
 import numpy as np
 
 from pcmklog.common.arrays import sort_distinct
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.time.line_order import MAX_CLOCK_END, LoggedLines, find_coarse_lines
 from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
@@ -28,7 +28,7 @@ from pcmklog.state.host.logs.service_logs import PAGE_LINES
 from pcmklog.store import Row, Store
 
 STAMP_BYTES = 21  # `2026-11-02T10:15:01.5`
-USUAL_STAMP = re.compile(rb"(?=.{%d})(?:(?:%s) .. ..:..:|\d{4}-..-.{5}:..:)" % (STAMP_BYTES, b"|".join(MONTHS)))
+USUAL_STAMP = compile_lazily(rb"(?=.{%d})(?:(?:%s) .. ..:..:|\d{4}-..-.{5}:..:)" % (STAMP_BYTES, b"|".join(MONTHS)))
 OTHER_STAMP, WHOLE_SECONDS, FRACTIONS = 0, 1, 2
 MAX_CUT_SHARE = 0.25  # of a chunk's lines; more are read faster in place
 MAX_CUT_SPAN_S = 20 * DAY_S  # a longer chunk could contain two changes of the zone's offset

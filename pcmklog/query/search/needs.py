@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.privacy.standins import NAMED, StandIns
 from pcmklog.query.search.patterns import BLANK, Alternatives, Run, make_literal, parse_pattern
 from pcmklog.report.privacy.secrets.known_values import fold_case
@@ -18,11 +19,11 @@ if TYPE_CHECKING:
     import numpy as np
 
 MIN_WEIGHT = 3  # a single character is in most lines
-WORD = re.compile(r"([a-z]+|[^\x00-\x7f]+)\d*")
-NETWORK = re.compile(r"(?<![\d.])\d+\.\d+\.\d+(?=\.)")
-NUMBER = re.compile(r"(?<!\w)(?!2001)\d{4,7}(?!\w)")
+WORD = compile_lazily(r"([a-z]+|[^\x00-\x7f]+)\d*")
+NETWORK = compile_lazily(r"(?<![\d.])\d+\.\d+\.\d+(?=\.)")
+NUMBER = compile_lazily(r"(?<!\w)(?!2001)\d{4,7}(?!\w)")
 """A pid or a port: a shorter number may be part of an address, as 2001 is, and a longer one a replaced node id."""
-HEXADECIMAL = re.compile(r"[a-f]+")
+HEXADECIMAL = compile_lazily(r"[a-f]+")
 INSERTED = " ".join((HIDDEN, *(NAMED[kind] for kind in ("host", "mail", "serial"))))
 """With the pseudonyms that are assigned only when their line is shown, so that no map has all of them."""
 

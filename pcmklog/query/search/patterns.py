@@ -8,17 +8,18 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 MAX_GROUPS = 100  # each level of nesting takes a few frames of the stack
-TOKEN = re.compile(
+TOKEN = compile_lazily(
     r"(?P<flags>\(\?[imsU-]*\))|(?P<open>\((?:\?P?<\w+>|\?[imsU-]*:|(?!\?)))|(?P<close>\))|(?P<bar>\|)"
     r"|(?P<repeat>[?*+]|\{(?:0|[1-9][0-9]{0,3})(?:,(?:0|[1-9][0-9]{0,3})?)?\})\??"
     r"|(?P<unknown>\\Q|\(\?)|(?P<set>\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\])"
     r"|(?P<escape>\\(?:[pPx]\{[^}]*\}|[pP].|x..|[0-7]{1,3}|.))|(?P<character>.)",
     re.DOTALL,
 )
-PLAIN_SET = re.compile(r"\[(?:[A-Za-z0-9]-[A-Za-z0-9]|[\w ,.:=/]|\\[dw.])+\]", re.ASCII)
+PLAIN_SET = compile_lazily(r"\[(?:[A-Za-z0-9]-[A-Za-z0-9]|[\w ,.:=/]|\\[dw.])+\]", re.ASCII)
 BLANK = r"[\x09\x0b-\x0d\x1c-\x20\x80-\xff]"  # the server also accepts the blanks of Unicode
 NAMED_SETS = {r"\d": "[0-9]", r"\w": "[0-9a-z_]", r"\s": BLANK}
 NON_ASCII = r"[\x80-\xff]{1,4}"  # in any case and in any encoding

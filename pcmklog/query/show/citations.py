@@ -5,15 +5,16 @@ from collections.abc import Sequence
 from difflib import get_close_matches
 from typing import NamedTuple, NoReturn
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.files import StoredFile
 from pcmklog.report.paths import match_paths, split_path
 from pcmklog.words import list_first
 
 SPAN = r"\d{1,18}(?:-\d{1,18})?"
-CITATION = re.compile(rf"(?P<name>.+?):(?P<lines>{SPAN}(?:(?:, ?| and ){SPAN})*)[:,.]?")
-LINE_BREAK = re.compile(r"\s*\n\s*")  # a narrow terminal wraps a long path
-MARKDOWN_ESCAPE = re.compile(r"\\(?=[^A-Za-z0-9\s])")
+CITATION = compile_lazily(rf"(?P<name>.+?):(?P<lines>{SPAN}(?:(?:, ?| and ){SPAN})*)[:,.]?")
+LINE_BREAK = compile_lazily(r"\s*\n\s*")  # a narrow terminal wraps a long path
+MARKDOWN_ESCAPE = compile_lazily(r"\\(?=[^A-Za-z0-9\s])")
 MAX_CANDIDATES, MAX_NEAREST = 8, 3
 MAX_COMPARED_CHARS = 200
 LIST_HINT = "`pcmklog show BUNDLE` lists the files"

@@ -7,16 +7,19 @@ are shown are searched again.
 import re
 from collections.abc import Collection, Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.report.privacy.secrets.multiline import OPEN_END, OPEN_END_REACH, find_continued_secrets
 from pcmklog.state.host.peers.peer_files import COMMENTS
 
-VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
+VALUE_BELOW = compile_lazily(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
 """The end of a line whose value follows: in a shell, in YAML and in TOML."""
-LIST_NAME = re.compile(r"\s*([A-Za-z][\w.-]*):\s*")
-LIST_ITEM = re.compile(r"""\s*- +["']?[\w.-]+["']?\s*""")
-LOGIN_SECTION = re.compile(r"(?i)\s*[\w.-]*credentials?:")
-LOGIN_DETAIL = re.compile(r"""(?i)\s*(?:user_?(?:name)?|host(?:name)?|port|domain|realm|type): ["']?[\w.@-]+["']?""")
+LIST_NAME = compile_lazily(r"\s*([A-Za-z][\w.-]*):\s*")
+LIST_ITEM = compile_lazily(r"""\s*- +["']?[\w.-]+["']?\s*""")
+LOGIN_SECTION = compile_lazily(r"(?i)\s*[\w.-]*credentials?:")
+LOGIN_DETAIL = compile_lazily(
+    r"""(?i)\s*(?:user_?(?:name)?|host(?:name)?|port|domain|realm|type): ["']?[\w.@-]+["']?"""
+)
 """A setting in such a section of YAML that says who logs in where."""
 LINES_BELOW = 5  # in which a value is sought; some may be empty
 MAX_COMMAND_CHARS = 1000  # of the lines above that end in a backslash

@@ -4,9 +4,9 @@ Source: report.collector and report.common of Pacemaker 2.1.5; crmsh/report of c
 reports in sample_logs/lab.
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
-COLLECTED = re.compile(
+COLLECTED = compile_lazily(
     r"(?:^|[/!])(?:(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/"
     r"|(?:analysis|backtraces|cib|configure_show|corosync-blackbox(?:-live)?|crm_mon|crm_verify|description|dlm_dump"
     r"|drbd_info|events|fdata|gfs2|hb_uuid|members|ocfs2|permissions|quorum_qdevice_qnetd|sbd|sysinfo|sysstats|time"
@@ -14,27 +14,27 @@ COLLECTED = re.compile(
     r"|(?:report\.(?:out|summary)|corosync\.quorum|pe-\w+-\d+\.dot)$)|\.txt![^/]+$"
 )
 """What collectors, their commands and the kernel wrote."""
-LISTING = re.compile(
+LISTING = compile_lazily(
     r"(?:^|[/!])(?:(?:systemctl_(?:cat|show-environment)|cat(?!_\.?(?:proc|sys))|(?:\w+_)?crontab|nginx_-T|postconf"
     r"|testparm|apt-config_dump|npm_config|engine-config|ceph_config-key|(?:docker|podman|crictl)_(?:\w+_)?inspect\w?"
     r"|drbdadm_dump|drbdsetup_show)(?:[_.][^/!]*)?|env|printenv|environ)$"
 )
 """Outputs that repeat the configuration or the environment of another program."""
-SYSTEM_STATE = re.compile(
+SYSTEM_STATE = compile_lazily(
     r"(?:^|[/!])(?:(?:ip(?!_(?:-\w+_)*(?:xfrm|macsec|tunnel|l2tp))|bridge|tc|route|netstat|nstat|ss|arp|ifconfig|ethtool"
     r"|devlink|networkctl|ldconfig|ldd|lsmod|modinfo|lsblk|lscpu|lspci|lsscsi|ls|df|free|uname|uptime|date|hostnamectl"
     r"|timedatectl|chronyc|lvs|vgs|pvs|multipath|corosync-(?:cfgtool|quorumtool|cpgtool)|systemctl_list-[\w-]+)"
     r"(?:_[^/!]*)?|proc/(?:modules|partitions|meminfo|mdstat|net/(?:route|dev|arp|bonding/[^/!]+)))$"
 )
 """Outputs on the network, devices and libraries.  Their commands print no keys, unlike `ip xfrm`."""
-LISTED_FILE = re.compile(r"# (?:configuration file )?/(?:etc|run|usr|lib)/[\w./@-]+:?")
+LISTED_FILE = compile_lazily(r"# (?:configuration file )?/(?:etc|run|usr|lib)/[\w./@-]+:?")
 """The heading of a file in such a listing."""
-PROCESSES = re.compile(
+PROCESSES = compile_lazily(
     r"(?:^|[/!])(?:ps|pstree|top|sysstats|systemctl_(?:status|show)|systemd-(?:cgls|analyze_dump)|cmdline)"
     r"(?:[_.-][^/!]*)?$"
 )
 """Outputs with command lines."""
-UNIT_VARIABLES = re.compile(r"\s*(?:(?:Default)?Environment|SetCredential\w*|StandardInputData)[=:]")
+UNIT_VARIABLES = compile_lazily(r"\s*(?:(?:Default)?Environment|SetCredential\w*|StandardInputData)[=:]")
 """A property of a unit that is hidden in the unit's file."""
 
 

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 import duckdb
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays, open_database
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
@@ -40,9 +41,9 @@ TEXTS = {
 """Kinds of columns that hold texts, with how these are read and written."""
 WORDED = frozenset({"findings", "incidents"})
 SHAPES = "shapes"
-CATALOG = re.compile(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", re.IGNORECASE)
+CATALOG = compile_lazily(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", re.IGNORECASE)
 """In questions about the views themselves."""
-NAMES_LOG = re.compile(r"\b(?:log|query|query_table|json_execute_serialized_sql)\b", re.IGNORECASE)
+NAMES_LOG = compile_lazily(r"\b(?:log|query|query_table|json_execute_serialized_sql)\b", re.IGNORECASE)
 """In questions that may read the log although DuckDB does not list it among their tables."""
 MANY = 200_000  # lines
 SLACK = 0.001  # seconds, for times that are rounded

@@ -4,11 +4,13 @@ import re
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
-TABLE = re.compile(r"Table with name (\S+) does not exist")
-COLUMN = re.compile(r"[Cc]olumn (?:named |with name )?\"([^\"]+)\"")
-PLACE = re.compile(r"\n\nLINE (\d+): (.*)\n( *)\^")
-HINT = re.compile(r"\n*(Did you mean|Candidate).*", re.DOTALL)
-KIND = re.compile(r"^(?:[A-Z][A-Za-z ]+ Error: )+")
+from pcmklog.common.lazy_regex import compile_lazily
+
+TABLE = compile_lazily(r"Table with name (\S+) does not exist")
+COLUMN = compile_lazily(r"[Cc]olumn (?:named |with name )?\"([^\"]+)\"")
+PLACE = compile_lazily(r"\n\nLINE (\d+): (.*)\n( *)\^")
+HINT = compile_lazily(r"\n*(Did you mean|Candidate).*", re.DOTALL)
+KIND = compile_lazily(r"^(?:[A-Z][A-Za-z ]+ Error: )+")
 OTHER_NAMES = {
     "at": "time", "date": "time", "host": "node", "hostname": "node", "message": "text", "msg": "text", "path": "file",
     "process": "daemon", "program": "daemon", "start": "began", "end": "ended", "timestamp": "time", "ts": "time",

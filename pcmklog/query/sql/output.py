@@ -7,13 +7,13 @@ million rows stream into a pager, and the widest columns give way first.
 import csv
 import io
 import json
-import re
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, timedelta
 from decimal import Decimal
 from itertools import chain, islice
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.query.sql.questions import QueryResult
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
@@ -22,7 +22,7 @@ from pcmklog.words import duration
 SAMPLE = 1000  # rows that the widths of columns are taken from
 LEAST = 12  # cells that a column wants at least, if it has as much to say
 GAP = "  "
-NUMBERS = re.compile(r"(?:U?(?:TINY|SMALL|BIG|HUGE)?INT(?:EGER)?|DOUBLE|FLOAT|DECIMAL.*)")
+NUMBERS = compile_lazily(r"(?:U?(?:TINY|SMALL|BIG|HUGE)?INT(?:EGER)?|DOUBLE|FLOAT|DECIMAL.*)")
 
 
 def format_result(answer: QueryResult, fmt: str, width: int | None = None) -> Iterator[str]:

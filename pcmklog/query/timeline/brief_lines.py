@@ -1,8 +1,8 @@
 """Print log lines in few bytes for `pcmklog lines --brief`: the time, a short citation, the program and its message."""
 
-import re
 from collections.abc import Iterable, Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.line_copies import CopyCounter
 from pcmklog.report.quotations import condense_line
@@ -11,7 +11,7 @@ from pcmklog.words import local
 
 BRIEF_LIMIT = 20  # lines, unless the user sets another limit
 MAX_MESSAGE = 240  # characters; `pcmklog show` has the whole line
-LEVEL = re.compile(r"(?<=: )(?:crit|error|warning): ")
+LEVEL = compile_lazily(r"(?<=: )(?:crit|error|warning): ")
 
 
 def condense_lines(lines: Iterable[RawLine]) -> Iterator[RawLine]:

@@ -8,12 +8,12 @@ Where the columns would become too narrow to read, the bars of all nodes stand s
 node said, under its name.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry
 from pcmklog.query.timeline.topics import load_topics
@@ -46,7 +46,7 @@ FIRST = 6  # findings that stand above the timeline
 TOPICS = {"startup": "32", "shutdown": "36", "membership": "1", "quorum": "1", "fencing": "35", "failure": "31"}
 """What an event is about -> its colour, where its severity has none."""
 FINDING = {"critical": "1;31", "error": "31", "warning": "33", "info": "36"}
-ANSI = re.compile("\x1b\\[[0-9;]*m")
+ANSI = compile_lazily("\x1b\\[[0-9;]*m")
 HEAD, QUIET = "1", "2"
 Rows = list[TimelineEntry | Finding]
 

@@ -4,18 +4,18 @@ A message ends where its line ends, or where Pacemaker's detail begins.  To comp
 than to compile an automaton for hundreds of messages.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.query.search.chunk_texts import LineBlock
 
 SIZES = (32, 16, 8, 4, 1)  # in bytes; a message is compared by the longest tail that it has
 WIDTH = SIZES[0]
-NOT_ASCII = re.compile(r"[^\0-\x7f]")
+NOT_ASCII = compile_lazily(r"[^\0-\x7f]")
 MULTIPLIERS = np.array([0x9E3779B97F4A7C15, 0xC2B2AE3D27D4EB4F, 0x165667B19E3779F9, 1], np.uint64)
 MASKS = {size: np.frombuffer((b"\xff" * size).rjust(WIDTH, b"\0"), np.uint64) for size in SIZES}
 

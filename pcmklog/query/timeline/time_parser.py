@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import pyparsing as pp
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import PREFIX, date_incident, find_incident
@@ -30,7 +31,7 @@ HELP = (
 MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 ZONE = r"Z|(?:UTC)?[+-]\d\d:?\d\d|UTC|[A-Za-z]+/[\w/+-]+"
 """A zone as pcmklog prints it, so that a time can be copied together with its zone."""
-TIME_OF_DAY = re.compile(
+TIME_OF_DAY = compile_lazily(
     r"(?P<hour>\d\d?)(?::(?P<minute>\d\d))?(?::(?P<second>\d\d(?:\.\d+)?))?(?: ?(?P<half>[ap]m))?"
     rf"(?: ?(?P<zone>{ZONE}))?",
     re.IGNORECASE,

@@ -6,6 +6,7 @@ from dataclasses import replace
 from itertools import product
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.incident_names import PREFIX, choose_moment, find_incident, means_incident
@@ -26,7 +27,7 @@ where since <= $2 and (aspect in ('members', 'quorum', 'dc') and node = $3 or as
 group by all order by aspect, node
 """
 PARTS = "select resource from service where parent in (select unnest(?::varchar[]))"
-NAMED = re.compile(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
+NAMED = compile_lazily(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 """How a transition is called: by its number, or by the input of the scheduler."""
 OF_THE_CLUSTER = ("members", "quorum", "dc")
 

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database import atomic_write
 from pcmklog.incidents.causes.plans import Score
 from pcmklog.store import Store
@@ -15,7 +16,7 @@ PROGRAM = "crm_simulate"
 PATIENCE = 30  # seconds
 ALL = 1 << 40  # lines
 # Of what it says of a resource the last is what counts, after colocations were looked at.
-SCORE = re.compile(r"^\S+: (\S+) (?:allocation|promotion) score on (\S+): (\S+)$", re.MULTILINE)
+SCORE = compile_lazily(r"^\S+: (\S+) (?:allocation|promotion) score on (\S+): (\S+)$", re.MULTILINE)
 
 
 def simulate_scores(store: Store, source: int | None) -> tuple[Score, ...]:

@@ -1,10 +1,10 @@
 """Answer from a single CIB file.  It needs neither the pipeline nor a database, whatever its size."""
 
-import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import AUTO
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.pasted.cib import CibText, begins_in, find_cib
@@ -18,7 +18,7 @@ HEAD_BYTES = 1 << 16
 MAX_BESIDE_BYTES = 1 << 16
 NEED_PIPELINE = ("redact", "database", "rules", "messages")
 # Log lines, a mail, and the output of crm_mon or a like command.
-MORE_TO_READ = re.compile(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<resource ")
+MORE_TO_READ = compile_lazily(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<resource ")
 
 
 def find_lone_cib(paths: Sequence[Path], options: Mapping[str, Any]) -> CibText | None:

@@ -6,6 +6,7 @@ from functools import cached_property
 from itertools import groupby
 from typing import Literal
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -42,8 +43,8 @@ from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]
 """An engineer has the bundle and pcmklog, and so can use the ids of incidents and findings."""
-BOLD_PARAGRAPH = re.compile(r"([^*`]+: )?\*\*((?:(?!\*\*).)+)\*\*")  # a label may have been put before it
-TABLE_RULE = re.compile(r"\|(?: *:?-+:? *\|)+")
+BOLD_PARAGRAPH = compile_lazily(r"([^*`]+: )?\*\*((?:(?!\*\*).)+)\*\*")  # a label may have been put before it
+TABLE_RULE = compile_lazily(r"\|(?: *:?-+:? *\|)+")
 MAX_QUOTE = 300  # characters; the citation leads to the rest
 
 

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -37,9 +38,9 @@ from pcmklog.report.narrative.parts.account import Account, list_accounts, split
 TITLE_KEY, JOINT = "Title", " > "
 HEADING_WORDS, TEXT_WORDS, MAX_WORDS = 6, 10, 30  # the number of words in a key
 MAX_CHARTS = 5  # a post-mortem on more incidents has no charts
-TIME = re.compile(r"\b\d{4}-\d\d-\d\d\b|\b\d\d?:\d\d(?::\d\d)?\b")
-WORD = re.compile(r"\w(?:[\w./:@-]*\w)?")
-MARKUP = re.compile(
+TIME = compile_lazily(r"\b\d{4}-\d\d-\d\d\b|\b\d\d?:\d\d(?::\d\d)?\b")
+WORD = compile_lazily(r"\w(?:[\w./:@-]*\w)?")
+MARKUP = compile_lazily(
     r"(?m)^(?P<fence>`{3,})(?P<language>[A-Za-z0-9_+#-]*)\n(?P<code>(?s:.*?))(?:\n(?P=fence)$|\Z)"
     r"|^(?P<marker>## |- |[0-9]{1,3}\. )?(?P<line>.*\S.*)"
 )

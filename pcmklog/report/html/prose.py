@@ -6,14 +6,15 @@ from functools import lru_cache
 
 from markupsafe import Markup, escape
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 from pcmklog.report.code_blocks import split_code
 
 BREAK = Markup("/<wbr>")
-PLAIN = re.compile(r"[\w :./+-]*", re.ASCII)
-ITEM = re.compile(r"(?m)^[ \t]*(?:[-*]|\d+\.) ")
-NUMBERED = re.compile(r"[ \t]*\d+\. ")
-COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
+PLAIN = compile_lazily(r"[\w :./+-]*", re.ASCII)
+ITEM = compile_lazily(r"(?m)^[ \t]*(?:[-*]|\d+\.) ")
+NUMBERED = compile_lazily(r"[ \t]*\d+\. ")
+COMMAND = compile_lazily(r"\s*`([^`\n]+)`\s*")
 
 
 def format_prose(text: object) -> Markup:

@@ -3,14 +3,15 @@
 The modules use two forms only: `import { a, b } from "./name.js";` and `export` before a declaration.
 """
 
-import re
 from functools import cache
 from importlib.resources import files
 
 from markupsafe import Markup
 
-IMPORT = re.compile(r'\nimport (\{[\w,\s]+\}) from "\./([\w-]+\.js)";')
-EXPORT = re.compile(r"\nexport ((?:async )?(?:function|const|class) (\w+))")
+from pcmklog.common.lazy_regex import compile_lazily
+
+IMPORT = compile_lazily(r'\nimport (\{[\w,\s]+\}) from "\./([\w-]+\.js)";')
+EXPORT = compile_lazily(r"\nexport ((?:async )?(?:function|const|class) (\w+))")
 STYLES = (
     "tokens.css",
     "report.css",

@@ -3,18 +3,18 @@
 The page cannot mask a draft as pcmklog would, because it must not contain the secrets of the bundle.
 """
 
-import re
 from typing import TypedDict
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import NAMES, WORDS
 from pcmklog.report.privacy.secrets.commands import PROGRAMS
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 
-FLAGS = re.compile(r"^\(\?[im]+\)")
+FLAGS = compile_lazily(r"^\(\?[im]+\)")
 CASE_SENSITIVE = "(?-i:"
-POSSESSIVE = re.compile(r"(\\.|\[(?:\\.|[^\]\\])*\])|([*+?}])\+")
+POSSESSIVE = compile_lazily(r"(\\.|\[(?:\\.|[^\]\\])*\])|([*+?}])\+")
 """A possessive quantifier; escapes and character classes are matched too, so that they stay as they are."""
-PYTHON_GROUP = re.compile(r"\(\?(?:P<\w+>|>|-i:)")
+PYTHON_GROUP = compile_lazily(r"\(\?(?:P<\w+>|>|-i:)")
 
 
 class CommandSign(TypedDict):

@@ -1,14 +1,14 @@
 """What the page needs to show its times in another zone (assets/zones.js)."""
 
-import re
 from datetime import datetime
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.quotations import NODE_TIME_REMARK
 
-TIME_OR_DATE = re.compile(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")
+TIME_OR_DATE = compile_lazily(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")
 CONTEXT = 10  # characters on each side of a quoted time, by which it is recognised
 MAX_QUOTED_TIMES = 1000
 

@@ -1,13 +1,14 @@
 """Word the parts of an explained paste that its views share."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 from pcmklog.report.facts import Report, get_rows
 from pcmklog.report.narrative.keys.types import LineAccount, Paste, PasteLine
 from pcmklog.report.narrative.lengths import spell_duration
 
-UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
+UNSET_ARGUMENTS = compile_lazily(
+    r"(?: \w+=None\b)+"
+)  # Ansible logs dozens, which would push the others out of a quotation
 REQUEST = "the logs, the status and the configuration of all nodes"
 LOG_LACKS = ("logs", "cluster logs", "rotated logs", "common time")
 

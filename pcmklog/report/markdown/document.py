@@ -1,11 +1,11 @@
 """Lay out a document as Markdown (CommonMark with tables), in which no text is markup."""
 
-import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from textwrap import indent
 from typing import assert_never
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.blocks.model import (
     Block,
     Code,
@@ -23,7 +23,7 @@ from pcmklog.report.blocks.model import (
 from pcmklog.report.markdown.markup import escape_markdown, format_code_block, format_code_span, format_table
 
 DEEPEST_HEADING = 6
-LIST_NUMBER = re.compile(r"^(\d+)([.)])(?= |$)")
+LIST_NUMBER = compile_lazily(r"^(\d+)([.)])(?= |$)")
 CODE_KINDS = ("name", "command", "citation")
 
 

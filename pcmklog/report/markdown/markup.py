@@ -3,12 +3,13 @@
 import re
 from collections.abc import Iterable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 
-SPECIAL = re.compile(r"([\\`*\[\]<>|#~&]|(?<![^\W_])_|_(?![^\W_])|^[-+=](?=\s|$|[-=]))")
+SPECIAL = compile_lazily(r"([\\`*\[\]<>|#~&]|(?<![^\W_])_|_(?![^\W_])|^[-+=](?=\s|$|[-=]))")
 """What Markdown may read as markup; an underscore within a word is none."""
 
-LINKED = re.compile(
+LINKED = compile_lazily(
     r"((?:[a-z][a-z0-9+.-]*://|\bwww\.)[^\s`|<>\"]*[\w/]"
     r"|[\w.+\\-]*@(?:[\w.:\\-]*\.service\b|[\w.\\-]*\w)"  # a systemd unit such as `a\x2db@eu:1.service` stays whole
     r"|(?<!\w)[#!$%&~]\d+|\bGH-\d+)",

@@ -1,8 +1,8 @@
 """Word single claims: what somebody did, what a program logged, and what the diagnosis concludes."""
 
-import re
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Wording, expand_entry, fill_phrase, get_entry
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.causes.main_cause import name_cause
@@ -32,7 +32,7 @@ from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.words import NOBODY, PLACEHOLDER, clock, fill_placeholders, join_first
 
-UNIT_CHILD = re.compile(r"\([^()]+\)")  # until it executes the program of a unit; systemd: rename_process_from_path
+UNIT_CHILD = compile_lazily(r"\([^()]+\)")  # until it executes the program of a unit; systemd: rename_process_from_path
 MAX_EDITS = 2
 REBOOT_TARGET = "--job-mode=replace-irreversibly reboot.target"
 ANONYMOUS = ("", "somebody")

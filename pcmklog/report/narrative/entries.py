@@ -3,6 +3,7 @@
 import re
 from collections.abc import Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import Value, command, list_prose, locate, quote, say, unmarked
@@ -12,7 +13,7 @@ from pcmklog.timeline.entry import MAX_CHANGES, Details, Entry, Proof, load_kind
 from pcmklog.timeline.selection import FoldedEntry
 from pcmklog.words import NOBODY, PLACEHOLDER, format_iso
 
-OPTIONAL_PART = re.compile(r"\[([^]|]*)(?:\|([^]]*))?\]")
+OPTIONAL_PART = compile_lazily(r"\[([^]|]*)(?:\|([^]]*))?\]")
 MAX_ROWS = 400  # of one timeline in a report, after its repeats are folded; `pcmklog timeline` has no limit
 
 

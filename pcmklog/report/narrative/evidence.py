@@ -1,10 +1,10 @@
 """Select the lines of the part "Evidence", which prove the cause of an incident or else show its first failure."""
 
-import re
 from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.findings.roles import load_finding_roles
@@ -26,7 +26,7 @@ LAST_LINE_S = 10.0  # by which a line may precede the event that it shows, such 
 SAME_END = 32  # characters with which a message ends in each of the logs that have it
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 SUDDEN_ENDS = ("host-down", "host-silent")  # kinds of entries
-SECTION_HEADER = re.compile(r"\[\w+\]")
+SECTION_HEADER = compile_lazily(r"\[\w+\]")
 
 
 class _Proof(NamedTuple):

@@ -4,10 +4,10 @@ A sentence that only spells out a row of the timeline or a part of the final sta
 `Statement`, which lists its assertions.  The premises of steps are checked where the plan is made.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import Prose, Violation
@@ -25,7 +25,7 @@ QUOTATION = "a quotation occurs in the bundle"
 
 SAME_MOMENT_S = 2.0  # by which two logs can date one event apart
 FOLLOWING_LINES = 8  # over which a program can continue one message
-WORD = re.compile(r"[^\W_]+")
+WORD = compile_lazily(r"[^\W_]+")
 
 
 class Precedes(NamedTuple):

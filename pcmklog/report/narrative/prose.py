@@ -4,19 +4,19 @@ In a template, backticks mark names: "`<resource>` failed on `<node>`".  Only th
 Values are inserted afterwards, so a backtick or a placeholder in a value stays text.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import cast
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.types import Place, Prose, Span
 from pcmklog.words import NOBODY, PLACEHOLDER, full_stop, natural
 
-CODE = re.compile(r"(\b[Nn]ode )?`([^`]+)`")
+CODE = compile_lazily(r"(\b[Nn]ode )?`([^`]+)`")
 MAX_NAMES = 4  # in one list; further ones are counted
-COMMON_OPENING = re.compile(
+COMMON_OPENING = compile_lazily(
     r"(?:all|each|every|one|two|three|some|only|daemons|resources|messages|files|package|access|location|quorum"
     r"|somebody|startup|shutdown|it|this|that|there|with|without|when|while|after|before|according|not|nothing"
     r"|user|node|failures|standby(?= mode)|maintenance(?= or )) "

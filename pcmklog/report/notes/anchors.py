@@ -2,11 +2,12 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 from pcmklog.report.facts import Report, Row
 
-ANCHOR = re.compile(r"\[(?P<code>[A-Z]+\d+)(?: on (?P<node>[^\s\]]+))?(?: at (?P<at>\d{4}-[\d:T-]{14}Z))?\]")
-NUMBER = re.compile(r"(?i)(?:(?:incident|finding) )?([fi]\d+)\b|incident (\d+)\b")
+ANCHOR = compile_lazily(r"\[(?P<code>[A-Z]+\d+)(?: on (?P<node>[^\s\]]+))?(?: at (?P<at>\d{4}-[\d:T-]{14}Z))?\]")
+NUMBER = compile_lazily(r"(?i)(?:(?:incident|finding) )?([fi]\d+)\b|incident (\d+)\b")
 SAME_FINDING_S = 120.0  # further logs may move the common clock, or date a finding better
 
 

@@ -3,6 +3,7 @@
 import re
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.code_blocks import LIST_MARKER
 
 WORDS = packaged.table(__package__, "note_phrases.toml")
@@ -16,16 +17,16 @@ def _join(*kinds: str) -> str:
 
 END = rf"(?:{CLAUSE_END}| {_join('qualifiers')}\b)"
 REJECTED_ELSEWHERE = "The cause that pcmklog found was rejected for a similar incident."
-MISPLACED_LABEL = re.compile(
+MISPLACED_LABEL = compile_lazily(
     r"""`+[^`]*`+|"[^"\n]*"|([*_(]*(?:\b(?:[Hh]ide|[Rr]eword|[Kk]eep) [Ee]ntr(?:y|ies)[*_:]* +`?\S+:\d"""
     r"|\bRejected[*_]*:))"
 )
-OPEN = re.compile(
+OPEN = compile_lazily(
     r"(?:(?:the )?(?:root )?cause (?:is |remains )?)?(?:still |currently |as yet |so far )?"
     rf"(?:not (?:yet )?established\b|tbd\b|{_join('empty', 'undecided')}{END})"
 )
-DENIAL = re.compile(rf"{_join('empty', 'denial')}(?: yet| so far| for now| at this time)?{CLAUSE_END}")
-AGREEMENT = re.compile(rf"\W*{_join('agreement')}\W*")
+DENIAL = compile_lazily(rf"{_join('empty', 'denial')}(?: yet| so far| for now| at this time)?{CLAUSE_END}")
+AGREEMENT = compile_lazily(rf"\W*{_join('agreement')}\W*")
 
 
 def is_open(cause: str) -> bool:

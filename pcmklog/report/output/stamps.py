@@ -6,16 +6,17 @@ reproducible: in an extended attribute or, if the file system has none, in a hid
 
 import hashlib
 import os
-import re
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.common.lazy_regex import compile_lazily
 
 if TYPE_CHECKING:
     from pcmklog.store import Store
 
 ATTRIBUTE = "user.pcmklog.stamp"
-STORED_FORM = re.compile(rb"([0-9a-f]{64}) ([0-9a-f]{64})\n")
+STORED_FORM = compile_lazily(rb"([0-9a-f]{64}) ([0-9a-f]{64})\n")
 
 
 class Stamp(NamedTuple):

@@ -7,6 +7,7 @@ from itertools import accumulate
 from typing import Literal
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.display import find_shared_zone
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
@@ -19,34 +20,34 @@ from pcmklog.report.privacy.secrets.encodings import decode_audit_fields, rewrit
 from pcmklog.report.privacy.secrets.masking import Masker
 from pcmklog.store import Store
 
-IPV4 = re.compile(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)")
-NUMBER_SUFFIX = re.compile(rb"-(?!\d+\.\d+\.\d+\.\d)(?P<number>\d{1,10})(?P<tail>[\w+~]|\.\w)?")
+IPV4 = compile_lazily(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)")
+NUMBER_SUFFIX = compile_lazily(rb"-(?!\d+\.\d+\.\d+\.\d)(?P<number>\d{1,10})(?P<tail>[\w+~]|\.\w)?")
 """After four numbers, the release of a package version, or else the end of an address range, a port or a year."""
-BEFORE_VERSION = re.compile(
+BEFORE_VERSION = compile_lazily(
     rb"(?:\w[_-]|(?<![\w.:])\d:|:(?:all|amd64|i386|arm64|armhf|ppc64el|s390x) (?:\S+ )?\(?|version\W+)\Z", re.IGNORECASE
 )
 """A package's name, an epoch, an architecture as dpkg logs it, or a label."""
-NO_VERSION = re.compile(rb"192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|169\.254\.")
+NO_VERSION = compile_lazily(rb"192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|169\.254\.")
 LOWEST_NETWORK = 10  # a smaller first number is more likely a major version
 LOWEST_PORT_OR_YEAR = 1024
 # `dpkg -l`, or "name version architecture" as crm_report and hb_report list packages.
-PACKAGE_LINE = re.compile(
+PACKAGE_LINE = compile_lazily(
     rb"[ \t]*(?:(?P<dpkg>[uihrp][nicUFHWt]) +)?[a-z0-9][\w.+:-]* +(?P<version>\d\S*) +(?:- [^\n]{0,200} )?"
     rb"(?:all|noarch|amd64|x86_64|i[36]86|arm64|armhf|aarch64|ppc64\w*|s390x)(?(dpkg)\b|[ \r]*$)",
     re.MULTILINE,
 )
 MAX_PACKAGE_PREFIX = 200  # bytes of such a line before the version
-RING = re.compile(rb"(sequence id [0-9a-f]{1,16}\.)(\d{1,3}(?:\.\d{1,3}){3})(?![\d.]*\d)")  # as Corosync 1 logs it
-IPV6 = re.compile(
+RING = compile_lazily(rb"(sequence id [0-9a-f]{1,16}\.)(\d{1,3}(?:\.\d{1,3}){3})(?![\d.]*\d)")  # as Corosync 1 logs it
+IPV6 = compile_lazily(
     rb"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?:(?:\.\d{1,3}){3}(?!\d)|(?![\w:]))",
     re.IGNORECASE,
 )
-MAC = re.compile(rb"(?<![\w:-])[0-9a-f]{2}([:-])(?:[0-9a-f]{2}\1){4}[0-9a-f]{2}(?![\w:-])", re.IGNORECASE)
-MAIL = re.compile(rb"(?<![\w.+-])[\w.+-]{1,64}@(?:[\w-]{1,63}\.){1,8}([a-z]{2,24})(?![\w-])", re.IGNORECASE)
+MAC = compile_lazily(rb"(?<![\w:-])[0-9a-f]{2}([:-])(?:[0-9a-f]{2}\1){4}[0-9a-f]{2}(?![\w:-])", re.IGNORECASE)
+MAIL = compile_lazily(rb"(?<![\w.+-])[\w.+-]{1,64}@(?:[\w-]{1,63}\.){1,8}([a-z]{2,24})(?![\w-])", re.IGNORECASE)
 UNITS = frozenset(
     (b"service", b"socket", b"target", b"mount", b"timer", b"scope", b"slice", b"device", b"path", b"conf")
 )
-SERIAL = re.compile(
+SERIAL = compile_lazily(
     rb"((?:serial(?:[ _-]?(?:number|no))?|service tag|asset tag|system uuid|product uuid)\.?[\"']?\s*[:=]\s*[\"']?)"
     rb"([0-9a-z][\w./-]{3,63})",
     re.IGNORECASE,
@@ -59,7 +60,7 @@ HINTED_MAC = HintedPattern(MAC, rb"[:-](?:[0-9a-f]{2}[:-]){4}")
 # IPV6 also matches each time of day.  Only a valid address is replaced, and one without `::` has all eight groups,
 # or six groups and an IPv4 address.
 HINTED_IPV6 = HintedPattern(IPV6, rb"::|:(?:[0-9a-f]{1,4}:){5}[0-9a-f]{1,4}[:.]")
-AUDIT_RECORD = re.compile(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
+AUDIT_RECORD = compile_lazily(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
 NO_SERIALS = frozenset((b"none", b"unknown", b"null", b"specified", b"console", b"number"))
 HIGHEST = 255
 MAX_LABELS = 16

@@ -2,8 +2,10 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 WORD = r"""(?:"[^"]*"|'[^']*'|<\w[\w -]*>|[^\s"'])+"""
-UNBROKEN = re.compile(rf"(?:(?:--[\w-]+|-\w|[>|]+) (?![-|>]))?{WORD}")
+UNBROKEN = compile_lazily(rf"(?:(?:--[\w-]+|-\w|[>|]+) (?![-|>]))?{WORD}")
 """A word or placeholder, with the option, pipe or redirection before it."""
 
 

@@ -10,6 +10,7 @@ from rich.console import Console
 from rich.segment import Segment
 from rich.text import Text as Line
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Piece, Text
 
@@ -17,7 +18,7 @@ STYLES = {
     "faulty": "bold red", "warned": "bold yellow", "healthy": "bold green", "warning": "yellow",
     "strong": "bold", "quiet": "dim", "name": "cyan", "command": "bold cyan", "citation": "dim",
 }  # fmt: skip
-INSEPARABLE = re.compile(r" (?=[A-Z]+\d+\]|s\b)")  # the spaces in [f1 ORD101] and 14 s
+INSEPARABLE = compile_lazily(r" (?=[A-Z]+\d+\]|s\b)")  # the spaces in [f1 ORD101] and 14 s
 # Rich breaks a line at any white space, and nowhere else.  These two marks change that until the line is painted.
 # They contain control characters, which have no width and which `escape_controls` removes from users' text.
 NO_BREAK, MAY_BREAK = "_\x01", "\x1f"

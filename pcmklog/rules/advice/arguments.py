@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from functools import cached_property
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.assumptions import format_command_date
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event, Finding
@@ -28,10 +29,10 @@ from pcmklog.words import NOBODY
 NAME = r"[\w/][\w./:-]*"
 PATH = r"/(?:[\w./:@+,=%~ ()'#&-]|[^\x00-\xa0])*"
 TIME = r"(?:(?:\d{4}|<year>)-\d\d-\d\d|<date>) \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
-SERVICE_TYPE = re.compile(r"^(?:service|vm):")  # rgmanager puts it before the name
-INSTANCE = re.compile(r":\d+$")
-GUEST = re.compile(r"(?:vm|ct):(\d+)")
-LOGGED_PATH = re.compile(r"(?<![\w/.:-])/[\w.-]+/[\w./@+-]+")
+SERVICE_TYPE = compile_lazily(r"^(?:service|vm):")  # rgmanager puts it before the name
+INSTANCE = compile_lazily(r":\d+$")
+GUEST = compile_lazily(r"(?:vm|ct):(\d+)")
+LOGGED_PATH = compile_lazily(r"(?<![\w/.:-])/[\w.-]+/[\w./@+-]+")
 SHARED_MEMORY = "/dev/shm"  # noqa: S108 - only named in advice
 LOG_BEFORE_S, LOG_AFTER_S = 300, 120
 """How much of a log is asked for around a finding."""

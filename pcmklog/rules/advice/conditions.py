@@ -1,10 +1,10 @@
 """The checks that runbooks name, against the state at the end of the logs.  hazards.toml has their words."""
 
-import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
@@ -21,7 +21,7 @@ from pcmklog.state.replication.copies import list_replicated
 
 Announcement = Callable[[Goal, FinalState], Iterable[str]]
 
-RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
+RELOADABLE = compile_lazily(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
 STACK_UNITS = ("corosync", "pacemaker", "cman", "openais", "heartbeat", "sbd", "dlm")
 

@@ -28,6 +28,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_record
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.passages import PASSAGE, choose_passages
@@ -38,14 +39,14 @@ Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
 
 LOSES_DATA = EFFECTS[-1]
-MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)}|asks)(?:: ([\w -]+))?\]\s+")  # code has no marks
+MARK = compile_lazily(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)}|asks)(?:: ([\w -]+))?\]\s+")  # code has no marks
 ANY_DAMAGE, HARMLESS = "any", "harmless"
 CAUTION = "Caution:"
 DATA_GUARD = "error:data guard"
 THEN = "[then] "  # users' steps may have this mark, which has no effect
-PREMISE = re.compile(r" ?\[premise: ([\w-]+)\]")
+PREMISE = compile_lazily(r" ?\[premise: ([\w-]+)\]")
 PREMISES = ("daemons-remain", "can-take-service", "has-primary")
-STATED_GOAL = re.compile(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
+STATED_GOAL = compile_lazily(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
 WITHHELD = "The repair can lose data, and the logs do not show that it is needed. Do not attempt it without that proof."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
 

@@ -1,12 +1,12 @@
 """Choose the step of an advice that a summary shows, and put steps together."""
 
-import re
 from collections.abc import Iterable, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import AdviceStep
 from pcmklog.rules.advice.guard import choose_gravest
 
-SENTENCE_END = re.compile(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
+SENTENCE_END = compile_lazily(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
 MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
 
 

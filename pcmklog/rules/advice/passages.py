@@ -9,8 +9,10 @@ circumstances.py decides that for a cluster.  Passages cannot be nested, and con
 import re
 from collections.abc import Callable
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 CIRCUMSTANCES = ("fencing", "fence-device", "unfencing", "sbd", "services")
-PASSAGE = re.compile(rf"\[if-({'|'.join(CIRCUMSTANCES)})\](.*?)(?:\[else\](.*?))?\[end\]", re.DOTALL)
+PASSAGE = compile_lazily(rf"\[if-({'|'.join(CIRCUMSTANCES)})\](.*?)(?:\[else\](.*?))?\[end\]", re.DOTALL)
 
 
 def choose_passages(text: str, is_possible: Callable[[str], bool] | None = None) -> str:

@@ -35,6 +35,7 @@ from dataclasses import replace
 from itertools import count, pairwise
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import AdviceStep, Goal, PcmklogError, Premise
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, EditCautions, Forecast, Lookup
@@ -63,14 +64,14 @@ from pcmklog.rules.advice.table import FAILED_STOP, WORKING_FENCING, Choice, Spe
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, PLACEHOLDER, STEP, delimit_path, fill_placeholders, laid_out, listing
 
-REFERENCE = re.compile(r"(?m)^[ \t]*(@(?!goal )[a-z][a-z0-9-]*(?: .*)?)$")
-GOAL = re.compile(r"(?m)(?<!\S)@goal .*$")
-LAID_OUT_GOAL = re.compile(r"\s*`@goal ([^`\n]+)`")
-LAID_OUT_REFERENCE = re.compile(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
-UNINDENTED = re.compile(r"(?<=\n)(?=[^\s-])")
-UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
-CODE = re.compile(r"(`[^`\n]*`)")
-ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
+REFERENCE = compile_lazily(r"(?m)^[ \t]*(@(?!goal )[a-z][a-z0-9-]*(?: .*)?)$")
+GOAL = compile_lazily(r"(?m)(?<!\S)@goal .*$")
+LAID_OUT_GOAL = compile_lazily(r"\s*`@goal ([^`\n]+)`")
+LAID_OUT_REFERENCE = compile_lazily(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
+UNINDENTED = compile_lazily(r"(?<=\n)(?=[^\s-])")
+UNQUOTED = compile_lazily(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
+CODE = compile_lazily(r"(`[^`\n]*`)")
+ABOUT_PACEMAKER = compile_lazily(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
 PLACES = {"any": "any node", "each": "each node"}
 ONE_NODE = "one node"

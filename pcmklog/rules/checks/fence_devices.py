@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.constraints import POSIX_CLASSES, RISKY_PATTERN
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule
 from pcmklog.parsers.cib.model import Cib, Location, Node, Resource, Values
@@ -17,7 +18,7 @@ from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import INFINITY, STARTED, STOPPED, parse_duration_ms, parse_int, parse_role
 from pcmklog.state.fencing.requests import IDLE_ACTIONS
 
-HOST_MAP_ENTRY = re.compile(r"(?<![^\s;])([^\s;:=]+)[:=]((?:\\.|[^\s;])*)")
+HOST_MAP_ENTRY = compile_lazily(r"(?<![^\s;])([^\s;:=]+)[:=]((?:\\.|[^\s;])*)")
 WATCHDOG = "watchdog"
 """The only id under which the fencer accepts fence_watchdog; without such a resource it makes one for all nodes."""
 SWITCHING = ("power", "sbd", "storage", "watchdog")

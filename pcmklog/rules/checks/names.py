@@ -1,15 +1,15 @@
 """Names of nodes that Corosync would resolve to a loopback address at its next start."""
 
-import re
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, locate_row
 from pcmklog.store import Row
 
 RESOLVED = {
-    "corosync.conf": re.compile(r"nodelist\.[^.]+\.ring\d+_addr"),
-    "cluster.conf": re.compile(r"cluster\.clusternodes\.clusternode[^.]*\.(?:altname[^.]*\.)?name"),
+    "corosync.conf": compile_lazily(r"nodelist\.[^.]+\.ring\d+_addr"),
+    "cluster.conf": compile_lazily(r"cluster\.clusternodes\.clusternode[^.]*\.(?:altname[^.]*\.)?name"),
 }
 """The settings that are looked up.  `name` in corosync.conf is only compared with the name of the host."""
 ONLY_FAMILY = {"ipv4": 4, "ipv6": 6}  # by totem.ip_version

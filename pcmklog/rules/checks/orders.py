@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.rules.checks.colocations import choose_promotion_order
 from pcmklog.rules.checks.setup import Setup, Trap, Traps
@@ -16,8 +17,10 @@ from pcmklog.state.placement.needs import (
     share_primary,
 )
 
-PATH = re.compile(r"(?:^|(?<=[\s=,'\"]))/[^\s,;:'\"]+")  # not that of another host, as in `server:/export`
-ADDRESS = re.compile(r"(?<![\w.])\d+(?:\.\d+){3}(?![\w.])|(?<![\w:])[\da-f]*(?::[\da-f]*){2,7}(?![\w:])", re.IGNORECASE)
+PATH = compile_lazily(r"(?:^|(?<=[\s=,'\"]))/[^\s,;:'\"]+")  # not that of another host, as in `server:/export`
+ADDRESS = compile_lazily(
+    r"(?<![\w.])\d+(?:\.\d+){3}(?![\w.])|(?<![\w:])[\da-f]*(?::[\da-f]*){2,7}(?![\w:])", re.IGNORECASE
+)
 MAX_VALUE_LENGTH = 1000
 
 

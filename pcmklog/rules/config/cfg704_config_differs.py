@@ -31,6 +31,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
@@ -55,8 +56,8 @@ from pcmklog.state.sequences.failed_starts import find_last_words, is_file_refus
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, list_first, listing
 
-OWN_SETTING = re.compile(r"totem\.nodeid|cman\.nodename|totem\.interface\[\d+\]\.bindnetaddr")
-PARTS_NODES = re.compile(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
+OWN_SETTING = compile_lazily(r"totem\.nodeid|cman\.nodename|totem\.interface\[\d+\]\.bindnetaddr")
+PARTS_NODES = compile_lazily(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
 SYMPTOMS = """
 select id from event
 where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_invalid', 'totem.crypto_differs',

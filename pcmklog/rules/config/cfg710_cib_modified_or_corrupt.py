@@ -23,10 +23,10 @@ starts first, the whole cluster runs with that: resources stop, constraints and 
 5. [changes] Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
 """
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
@@ -67,9 +67,9 @@ order by e.node, e.ts, e.id
 """,
 )
 EPISODE = 60.0  # seconds: what one start of the CIB daemon says
-SETUP_LOG = re.compile(r"(?:ha-cluster-bootstrap|crmsh)\.log")
+SETUP_LOG = compile_lazily(r"(?:ha-cluster-bootstrap|crmsh)\.log")
 # A join runs `init csync2_remote NODE` on the node that it joins.
-SETUP = re.compile(r"\bcrm cluster (?:init csync2_remote (?P<joining>\S+)|(?:init|join)\b(?! \w+_remote))")
+SETUP = compile_lazily(r"\bcrm cluster (?:init csync2_remote (?P<joining>\S+)|(?:init|join)\b(?! \w+_remote))")
 SETUP_S = 900.0  # it asks questions before it starts the cluster
 STRONGEST = (
     "cib.modified_by_hand", "cib.digest_wrong", "cib.corrupt", "cib.emptied", "cib.not_found", "cib.not_used",

@@ -1,15 +1,15 @@
 """Find the ids and names by which two findings are known to be about the same thing."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line, Link
 from pcmklog.store import Row, Store
 
 Identities = frozenset[tuple[str, str]]
 LEADING_PROOFS = 4  # the later evidence of a finding is often context
-FAILED_THERE = re.compile(r"(\S+?)(?::\d+)? failed there")  # the scheduler's reason for fencing
+FAILED_THERE = compile_lazily(r"(\S+?)(?::\d+)? failed there")  # the scheduler's reason for fencing
 BASES = {
     "fencing reason": "logged",
     "fencing id": "logged",

@@ -1,10 +1,10 @@
 """Merge candidates into the findings that report the same, compared by code, node, resources and time."""
 
-import re
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import GRAVE, Event, Finding, Line
@@ -19,8 +19,10 @@ SAME_MOMENT_S = 5.0
 SHORT_S = 3600.0  # findings that last longer are not indexed by time
 REPEAT_BEFORE_S, REPEAT_AFTER_S = 5.0, 30.0  # around the beginning of a finding
 MAX_EVIDENCE = 5  # reports show few lines, and repeated errors must not take the place of better ones
-GUEST = re.compile(r"^(?:(?:vm|ct):|guest )(?=\d+$)")
-DECORATION = re.compile(r"^service:|(?:-clone|-master)?(?::\d+)?$")  # rgmanager's prefix, clones and their instances
+GUEST = compile_lazily(r"^(?:(?:vm|ct):|guest )(?=\d+$)")
+DECORATION = compile_lazily(
+    r"^service:|(?:-clone|-master)?(?::\d+)?$"
+)  # rgmanager's prefix, clones and their instances
 
 
 class AcceptedFindings:

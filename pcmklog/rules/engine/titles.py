@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from math import ceil
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.advice.arguments import EvidenceEvents
 from pcmklog.state.disruptions import find_disruptions
@@ -15,8 +16,8 @@ from pcmklog.store import Store
 from pcmklog.words import NOBODY, UNDATED, clock, dated, day, duration, hosted
 
 BRIEF_S, LONG_S = 10.0, 3600.0  # of a shorter or longer fault the length is told, not the end
-SECOND_END = re.compile(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
-BARE_TIME = re.compile(
+SECOND_END = compile_lazily(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
+BARE_TIME = compile_lazily(
     r"\b((?:[Aa]t|about|after|and|before|between|from|line:|[Ss]ince|to|until) )(\d\d:\d\d:\d\d)(?! on \d{4}-)"
 )
 QUOTE_MARK = "\ufffc"  # stands for the quotation while the words around it are changed

@@ -6,6 +6,7 @@ from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import warn_once
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
@@ -65,7 +66,7 @@ SHOWN = (
 )  # by a sign
 FENCE_KINDS = ("power", "storage", "sbd", "watchdog", "useless", "test", "fake")
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`
-PATH_PATTERN = re.compile(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
+PATH_PATTERN = compile_lazily(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
 
 
 def use_user_services(parsed: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:

@@ -18,10 +18,10 @@ data, and the node's last log lines may be missing.
    @show-status
 """
 
-import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -53,7 +53,7 @@ RESULT = 30.0  # seconds of log behind the last word on a fencing in which its r
 
 ANSWER = 3.0  # seconds from the last word of a device to the result
 LATE_S = 2.0  # a notification that comes later is mentioned
-RESOURCE_FAILED = re.compile(r"failed there|resource failure|failed action")
+RESOURCE_FAILED = compile_lazily(r"failed there|resource failure|failed action")
 FORMING_S = 30.0  # in which a Corosync that can reach its peers has joined them
 POST_JOIN = "post_join_delay"  # how long CMAN's fenced waits for the nodes that have not joined
 POST_JOIN_S = 60.0  # from the end of that wait to the result

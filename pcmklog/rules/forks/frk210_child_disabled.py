@@ -21,10 +21,10 @@ releases the node stays a member without that daemon and cannot shut down.
 4. @goal node-runs form=pacemaker when='Once the reason is removed'
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.forks._endings import split_series
@@ -32,7 +32,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 EPISODE, SAME_START_S = 30.0, 2.0
-PROPERTY = re.compile(r"\b\w+-watchdog-timeout\b")
+PROPERTY = compile_lazily(r"\b\w+-watchdog-timeout\b")
 PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
 SHUTDOWNS = ("child.fatal", "sbd.watchdog_refused")  # Pacemaker stops on the node after these messages.
 

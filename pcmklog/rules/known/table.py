@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any, Literal, NamedTuple, cast
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.packages import NAMES as PRODUCTS
 from pcmklog.rules.engine.strict_toml import Section, read_section
@@ -17,7 +18,7 @@ from pcmklog.words import version_key
 Kind = Literal["bug", "setup", "harmless"]
 """A release mends it; a setting, a file or the environment is wrong; nothing has to be done."""
 KINDS = ("bug", "setup", "harmless")
-ID = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
+ID = compile_lazily(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 TEXTS = ("title", "what", "remedy", "check", "command", "on")
 DEFAULT_RANK = 5
 COLLECTED_STATES = ("subnet-present", "interface-present", "ring-address-present")

@@ -3,11 +3,12 @@
 import re
 from functools import cache, lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE
 
 MAX_CHARS = 4000  # of a line, that are searched
 MIN_ANCHOR = 10
-CAPITALS = re.compile(r"\b[A-Z]{2,}(?:\\ [A-Z]{2,})+\b")  # several words, as `re.escape` writes them
+CAPITALS = compile_lazily(r"\b[A-Z]{2,}(?:\\ [A-Z]{2,})+\b")  # several words, as `re.escape` writes them
 TYPES = {None: ".*?", "word": r"\S+?", "int": r"-?\d+"}
 AT_THE_START = {None: r"\S*?", "word": r"\S*?", "int": r"-?\d+"}
 AT_THE_END = {None: r"\S*", "word": r"\S+", "int": r"-?\d+"}

@@ -22,6 +22,7 @@ later.
 import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -65,9 +66,9 @@ LAYER_FAILURES = (
     "corosync.config_error", "corosync.start_failed", "corosync.failed", "cman.config_error", "cman.start_failed",
     "unit.start_failed", "unit.failed",
 )  # fmt: skip
-LAYER = re.compile("corosync|cman", re.IGNORECASE)
+LAYER = compile_lazily("corosync|cman", re.IGNORECASE)
 # What the client libraries return if no Corosync listens: CS_ERR_LIBRARY (2), in Corosync 1 CS_ERR_TRY_AGAIN (6).
-NO_LISTENER = re.compile(r"(?i)library|try.again|^[26]$")
+NO_LISTENER = compile_lazily(r"(?i)library|try.again|^[26]$")
 LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 
 

@@ -24,10 +24,10 @@ stop.
    @show-paths
 """
 
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
@@ -44,12 +44,12 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 120.0
 ORDERED = 10.0  # seconds from the shutdown of Corosync to the last words of the device
-CLIENT = re.compile(r"^::ffff:|:\d+$")  # what stands around an address of IPv4
+CLIENT = compile_lazily(r"^::ffff:|:\d+$")  # what stands around an address of IPv4
 EVICTED = "qdisk.evicted"
 TIMED_OUT = "qdevice.client_timed_out"
 MEMBERS = "select 1 from event where role = 'messaging' limit 1"
 DEVICES = ("corosync-qdevice", "qdiskd")
-UNIT = re.compile(r"(?i)corosync.qdevice")
+UNIT = compile_lazily(r"(?i)corosync.qdevice")
 LOST = (
     "qdevice.echo_missed", "qdevice.connect_failed", "qdevice.disconnected", "qdevice.algorithm_failed",
     "quorum.device_lost", "qdisk.failed", "qdisk.evicted", "qdisk.hung", "qdisk.rebooting", "qdisk.score_low",

@@ -1,8 +1,8 @@
 """The names that DRBD gives its resources in what the kernel logs."""
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
-NAMED = re.compile(r"\b(?:block|drbd):? (?P<name>[^\s:/]+)")
+NAMED = compile_lazily(r"\b(?:block|drbd):? (?P<name>[^\s:/]+)")
 
 
 def name_volume(device: str) -> str:

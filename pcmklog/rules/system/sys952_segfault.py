@@ -18,9 +18,9 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 3. [interrupts] If programs crash at random, test the memory of the machine.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -33,7 +33,7 @@ MANY_PROGRAMS = 3  # two may well misuse the C library each in its own way
 BURST_S = 60.0
 EPISODE_S = 3600.0
 MAX_LOOKUPS = 200
-LIBRARY = re.compile(r"[\w.+-]+\.so[\d.]*")
+LIBRARY = compile_lazily(r"[\w.+-]+\.so[\d.]*")
 OTHER = "The cluster itself is not affected, unless one of its resources needs this program."
 
 

@@ -21,9 +21,9 @@ file system that was withdrawn cannot be used on that node until the node restar
    @check-file-system
 """
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -38,7 +38,7 @@ UNNAMED = "an unnamed node"
 ERROR = "kernel.filesystem_failed"
 BEFORE = 60.0  # seconds from an I/O error to what it led to
 KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
-JOURNAL_INODE = re.compile(r"(?<!^dm)-8$")  # ext4's journal on sda is called sda-8
+JOURNAL_INODE = compile_lazily(r"(?<!^dm)-8$")  # ext4's journal on sda is called sda-8
 
 
 @rule("SYS959", "filesystem-stopped", "error", reads=(*KINDS, "kernel.booted"))

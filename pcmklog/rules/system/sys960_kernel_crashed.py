@@ -22,9 +22,9 @@ process are never released, so that file systems, DRBD or DLM may hang until the
    booted kernel.
 """
 
-import re
 from collections.abc import Iterable, Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -41,7 +41,7 @@ from pcmklog.words import clock, times
 
 EPISODE = 60.0  # seconds: one crash is told in many lines, and a panic may follow an oops
 UNNAMED = "an unnamed node"
-ADDRESS = re.compile(r"(?:,| at|:| for)? (?:virtual |address:? )*(?:0x)?[0-9a-f]{4,16}(?: \[#\d+\].*)?$")
+ADDRESS = compile_lazily(r"(?:,| at|:| for)? (?:virtual |address:? )*(?:0x)?[0-9a-f]{4,16}(?: \[#\d+\].*)?$")
 PANIC = "Kernel panic - not syncing: "
 # A trace is the last that a node says before it starts again.
 CUT = Query(
@@ -57,7 +57,7 @@ where t.kind = 'kernel.trace_ended' and not exists (
 group by all order by t.ts, t.id
 """,
 )
-BUILD_FOLDER = re.compile(r"(?<=BUG at )/\S*/(?=[^/\s]+/[^/\s]+$)")
+BUILD_FOLDER = compile_lazily(r"(?<=BUG at )/\S*/(?=[^/\s]+/[^/\s]+$)")
 FILE_SYSTEMS = ("ocfs2", "gfs2", "gfs", "xfs", "ext3", "ext4", "btrfs")
 TRACE_LINES = 20  # after a panic, in which its call trace begins
 

@@ -24,10 +24,10 @@ the node is then fenced.
 3. [changes] If only one disk has errors, replace it.
 """
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -48,7 +48,7 @@ IO, SERVER, PATH, BACK, LEFT = (
 LOST = ("storage.lost", "storage.disk_failed", IO, SERVER, PATH)  # the gravest first
 TOLD_BY = ("kernel.read_only", "kernel.filesystem_withdrawn", "kernel.filesystem_failed", "drbd.disk_failed")
 # Removable media, devices whose own driver tells why, and requests that a disk may refuse.
-HARMLESS = re.compile(
+HARMLESS = compile_lazily(
     r"\b(?:dev|device) (?:sr|fd|loop|zram|ram|nbd|drbd)\d|Synchronize Cache|DISCARD|WRITE_(?:ZEROES|SAME)"
 )
 SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd.%' and fields->>'device' is not null"

@@ -20,10 +20,10 @@ itself, and passes the firewall.
    @load-nftables
 """
 
-import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import list_program_names
@@ -48,9 +48,9 @@ from pcmklog.words import clock, join_first
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-FIREWALL_FILE = re.compile(r"etc/(?:sysconfig/)?(?:nftables|iptables|firewalld)")
+FIREWALL_FILE = compile_lazily(r"etc/(?:sysconfig/)?(?:nftables|iptables|firewalld)")
 MAX_LINES = 3  # of the further differences of a file
-PORT_PARAMETER = re.compile(r"(?:pg|listen_?|tcp_?)?port")
+PORT_PARAMETER = compile_lazily(r"(?:pg|listen_?|tcp_?)?port")
 
 
 @rule("SYS962", "service-port-closed", "error")

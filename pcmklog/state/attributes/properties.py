@@ -1,10 +1,10 @@
 """Find when a cluster property was set or deleted: by the updates of the CIB, and the transitions that they aborted."""
 
-import re
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import list_property_names
 from pcmklog.state.config.updates import list_updates
@@ -23,9 +23,9 @@ where kind = 'transition.aborted' and not contains(text, 'ransient attribute') a
 order by ts nulls first, id
 """,
 )
-ASSIGNED = re.compile(r"aborted by (?P<id>[^\s,]+)(?: doing \w+|,) (?P<name>[\w-]+)=(?P<value>[^\s:]*)")
-DELETED = re.compile(r"deletion of (?P<tag>\w+)\[@id='(?P<id>[^']*)'\]")
-VERSION = re.compile(r"\bcib=(\d+)\.(\d+)\.")
+ASSIGNED = compile_lazily(r"aborted by (?P<id>[^\s,]+)(?: doing \w+|,) (?P<name>[\w-]+)=(?P<value>[^\s:]*)")
+DELETED = compile_lazily(r"deletion of (?P<tag>\w+)\[@id='(?P<id>[^']*)'\]")
+VERSION = compile_lazily(r"\bcib=(\d+)\.(\d+)\.")
 
 
 class PropertyChange(NamedTuple):

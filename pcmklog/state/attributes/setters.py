@@ -6,11 +6,12 @@ They stand for a state of the data or the machine.  Changing one by hand hides t
 import re
 from collections.abc import Callable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Cib, Node, Resource
 from pcmklog.parsers.software.facts import is_known_attribute, list_software
 from pcmklog.parsers.user_patterns import compile_pattern
 
-MEASURED = re.compile(r"(?:.*[-_])?ping.*|ethmonitor-.+")
+MEASURED = compile_lazily(r"(?:.*[-_])?ping.*|ethmonitor-.+")
 
 
 def find_setter(cib: Cib, name: str) -> Resource | None:

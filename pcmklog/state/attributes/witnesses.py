@@ -1,10 +1,10 @@
 """Read the values of attributes, properties and tickets from each kind of source, in one form."""
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.attributes.properties import list_changes
@@ -37,7 +37,7 @@ order by ts, id
 """,
 )
 # pacemaker 1.1.13 to 3.0: abort_transition_graph in te_utils.c
-ABORTED = re.compile(r"aborted by (?:status|nodes)-(\d+)-\S+(?: doing \w+|,) ([^\s=]+)=(\S*): ")
+ABORTED = compile_lazily(r"aborted by (?:status|nodes)-(\d+)-\S+(?: doing \w+|,) ([^\s=]+)=(\S*): ")
 
 
 class Assignment(NamedTuple):

@@ -1,10 +1,10 @@
 """List the changes of the configuration, each once, with who made it, by which tool, and the difference in words."""
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import is_known_attribute
@@ -35,9 +35,9 @@ DAEMONS = frozenset(
 """What changes the configuration by itself: new nodes, the release of the DC."""
 AGENT_TOOL = "crm_attribute"
 MAX_CHANGES = 5000
-WORD = re.compile(r"[\w.-]+")
+WORD = compile_lazily(r"[\w.-]+")
 """A word of a command or a line that may be the name of a node, a resource or a unit."""
-SEVERAL_COMMANDS = re.compile(r"[;&|]")
+SEVERAL_COMMANDS = compile_lazily(r"[;&|]")
 USERS = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""

@@ -9,12 +9,13 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.identity.backups import rank_path
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 
-SECTION = re.compile(r"^(.*\b(?:nodelist\.node|clusternodes\.clusternode)\[\d+\])\.([^.]+)$")
+SECTION = compile_lazily(r"^(.*\b(?:nodelist\.node|clusternodes\.clusternode)\[\d+\])\.([^.]+)$")
 MAX_DIGITS = 12
 
 

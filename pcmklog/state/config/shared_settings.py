@@ -1,12 +1,11 @@
 """The settings of corosync.conf and cluster.conf that must be equal on all nodes."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.model import Line
 from pcmklog.state.config import config_files
 
-MATTERS = re.compile(
+MATTERS = compile_lazily(
     r"totem\.(?:version|cluster_name|config_version|transport|token\w*|consensus|join|hold|merge|send_join|fail_recv_const|crypto_\w+"
     r"|secauth|rrp_mode|ip_version|netmtu|window_size|max_messages|link_mode|knet_\w+|vsftype|clear_node_high_bit|block_unlisted_ips"
     r"|interface\[\d+\]\.(?:ringnumber|linknumber|mcastaddr|mcastport|broadcast|ttl|transport|knet_\w+))"

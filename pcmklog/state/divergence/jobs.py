@@ -10,6 +10,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.state.divergence.exits import ROUNDING_S
@@ -22,7 +23,7 @@ from pcmklog.words import fill_placeholders
 
 OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
 STACK_UNITS = ("corosync.service", "pacemaker.service")
-STACK = re.compile(r"(?i)\b(?:corosync|pacemaker)\b")
+STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b")
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
 
 

@@ -1,10 +1,10 @@
 """Join the requests to fence one node into episodes: the cluster repeats a request until it succeeds."""
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.identity.host_keys import is_same_host
@@ -26,7 +26,7 @@ SURVIVED_S = 4.0  # for which a node logs on after it has fenced its rival, unle
 CROSSING_S = 30.0  # from a request to the fencing of the node that made it
 SAME_SECOND_S = 1.0  # a request that is logged so soon after the success came before it
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
-MANUAL_CLIENT = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
+MANUAL_CLIENT = compile_lazily(r"\bstonith_admin\b(?!\.cman\b)")
 ON_REQUEST = ("termination was requested", "fencing was requested")
 """The scheduler's reason, old and new, for fencing a node that has the attribute `terminate`."""
 CLUSTER_REQUEST_KINDS = ("fencing.asked_by_cman", "fencing.scheduled", "fencing.planned", "fencing.requested")

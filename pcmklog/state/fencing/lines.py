@@ -1,10 +1,10 @@
 """Normalise the lines about fencing, so that they have the same fields whichever daemon wrote them."""
 
-import re
 from collections.abc import Collection, Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field
 from pcmklog.model import Event
@@ -14,9 +14,9 @@ from pcmklog.store import Store
 _Targeted = tuple[Event, str, str | None]  # with its target, and a reason
 HARMLESS = ("on", "monitor", "status", "list", "metadata")
 WITH_ID = ("fencing.initiated", "fencing.succeeded", "fencing.failed", "fencing.result")
-WORKED = re.compile(r"(?i:ok|done|complete)\b")
-OPERATION = re.compile(r"(?:^|=)([0-9a-f]{8})(?:-|$)")
-OF_CLIENT = re.compile(r"[^@]*@.*\.([0-9a-f]{8})$")
+WORKED = compile_lazily(r"(?i:ok|done|complete)\b")
+OPERATION = compile_lazily(r"(?:^|=)([0-9a-f]{8})(?:-|$)")
+OF_CLIENT = compile_lazily(r"[^@]*@.*\.([0-9a-f]{8})$")
 
 
 class FencingLine(NamedTuple):

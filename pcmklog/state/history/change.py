@@ -1,10 +1,10 @@
 """A change of one thing, as a value."""
 
-import re
 from fnmatch import fnmatchcase
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.options import Call
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 ANY = "*"
 """Stands for a name or a text that is not known, or for all."""
-COMMENTS = re.compile(r"(?:[ \t]*#(?!!|include)[^\n\\]*\n?)+")
+COMMENTS = compile_lazily(r"(?:[ \t]*#(?!!|include)[^\n\\]*\n?)+")
 
 
 class Change(NamedTuple):

@@ -5,13 +5,13 @@ which is that what failed has worked again on that node, or if it is the exact i
 """
 
 import posixpath
-import re
 from collections.abc import Callable, Iterable
 from itertools import takewhile
 from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.config.values import HIDDEN
@@ -26,7 +26,7 @@ from pcmklog.state.host.commands.substitutions import DELETION, split_sed
 OF_METADATA = ("created", "mode", "owner", "opened")
 """The effects that bring back no content."""
 COPIERS = ("cp", "install", "ln", "mv", "rsync", "scp")
-CLEARED_BITS, SET_BITS = (re.compile(rf"([ugoa]*){sign}([rwx]+)") for sign in ("-", r"\+"))
+CLEARED_BITS, SET_BITS = (compile_lazily(rf"([ugoa]*){sign}([rwx]+)") for sign in ("-", r"\+"))
 get_effect = attrgetter("kind", "target", "detail", "old", "new")
 
 Worked = Callable[[str | None, float], float]

@@ -1,12 +1,11 @@
 """What Heartbeat knew of its peers: which are ping nodes, and when one was seen, dead or taken over."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.store import Store, once
 
 TAKEOVER_S = 60.0
-ADDRESS = re.compile(r"\d+(?:\.\d+){3}")
+ADDRESS = compile_lazily(r"\d+(?:\.\d+){3}")
 INITDEAD_S = 180.0  # seconds; a starting Heartbeat mostly waits 120 for its peers
 
 

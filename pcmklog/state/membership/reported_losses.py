@@ -1,9 +1,9 @@
 """Lost members as Pacemaker and other resource managers report them, for logs that lack the lines of Corosync."""
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import get_first_field, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -13,7 +13,7 @@ from pcmklog.store import Row, Store
 
 VICTIM_KINDS = ("fenced.victim", "fenced.fencing", "rgmanager.service_taken_over")
 NO_PART, AT_START = "no longer part of the cluster", "post_join_delay"
-MEMBER_FAILED = re.compile(r"failed there|resource failure")  # why a node is fenced that is still a member
+MEMBER_FAILED = compile_lazily(r"failed there|resource failure")  # why a node is fenced that is still a member
 COROSYNC_LINES_S = 30.0  # seconds in which Corosync's own lines of a loss stand
 SAME_LOSS_S = 3.0  # seconds in which the daemons of one node tell of one loss
 # What says that a node was being shut down, or had been turned off on purpose.

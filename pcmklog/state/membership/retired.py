@@ -1,9 +1,9 @@
 """Reconcile the nodes of corosync.conf with those of Pacemaker: which were removed, and which of these still vote."""
 
-import re
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 from pcmklog.parsers.daemons import get_role
@@ -13,7 +13,7 @@ from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store, once
 
-REMOVAL = re.compile(
+REMOVAL = compile_lazily(
     r"^(?:crm_node\b.* (?:-R ?|--remove[= ])|crm (?:-\S+ )*node delete |pcs cluster node clear )([\w.-]+)"
 )
 

@@ -1,16 +1,16 @@
 """The kernel logs that kdump and pstore saved at a crash, and when they were saved."""
 
-import re
 from contextlib import suppress
 from datetime import UTC, datetime
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.store import Store, once
 
-DUMP = re.compile(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")
+DUMP = compile_lazily(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")
 # The folder is named after the local time: `127.0.0.1-2024-03-01-02:00:00` (kexec-tools), `2024-03-01-02-00`
 # (kdump of SUSE), `202403010200` (kdump-tools of Debian).
-FOLDER_TIME = re.compile(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_]?(\d\d)(?:[-:_](\d\d))?/[^/]+$")
+FOLDER_TIME = compile_lazily(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_]?(\d\d)(?:[-:_](\d\d))?/[^/]+$")
 
 
 @once

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Callable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Cib, Location, Values
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.attributes.setters import is_agent_attribute, is_agent_standby, is_measured
@@ -12,7 +13,7 @@ from pcmklog.state.placement.membership import read_node_state
 from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.placement.reasons import Reason
 
-SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
+SAFE_NAME = compile_lazily(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
 CLEARED, ENABLED, MANAGED = "@goal failure-cleared", "@goal resource-enabled", "@goal maintenance-ended"
 AGENT_ATTRIBUTE = (

@@ -3,8 +3,7 @@
 Which operation?  On which node?  When?  With what result?  What did the agent print?  What did the cluster do about it?
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows
@@ -38,7 +37,7 @@ RECOVERY_S = 3600.0
 SOON_S = 20.0  # seconds that a recovery may take to show
 MAX_CASES = 20
 DETAIL_LOGS = ("pacemaker11", "pacemaker2")  # formats
-CODE = re.compile(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
+CODE = compile_lazily(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
 RESULT_LINES = """
 select id, kind, node, text, fields->>'rc' as rc, fields->>'result' as result from event
 where id in (select unnest(?::bigint[])) order by id

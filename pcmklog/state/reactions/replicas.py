@@ -1,11 +1,10 @@
 """Relate the actions on the replicas of a bundle to the configuration, which names only the bundle."""
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.reactions.model import Reaction
 
-ADDRESS = re.compile(r"-ip-[\da-fA-F._]+$")
+ADDRESS = compile_lazily(r"-ip-[\da-fA-F._]+$")
 """The end of the name that Pacemaker gives to the address of a replica."""
 
 

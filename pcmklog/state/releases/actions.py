@@ -3,6 +3,7 @@
 import re
 from collections.abc import Collection
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.actions.packages import read_package_changes
@@ -10,8 +11,8 @@ from pcmklog.store import Store
 
 RECENT_S = 30 * 86400.0  # from an action to a failure with which it is reported
 REQUEST_S = 30.0  # from a command to the request that it makes
-UPGRADES_SCHEMA = re.compile(r"\bcibadmin\b.* (?:--upgrade|-u)\b|\bcib-upgrade\b|\bconfigure upgrade\b")
-RESTORES_CIB = re.compile(
+UPGRADES_SCHEMA = compile_lazily(r"\bcibadmin\b.* (?:--upgrade|-u)\b|\bcib-upgrade\b|\bconfigure upgrade\b")
+RESTORES_CIB = compile_lazily(
     r"^(?:\S*/)?(?:cp|mv|install|rsync|scp)\s.*\s/var/lib/(?:pacemaker/cib|heartbeat/crm)(?:/|/cib\.xml)?$"
     r"|\bpcs config restore\b"
 )

@@ -1,19 +1,19 @@
 """The resources in DRBD's configuration files, as far as the bundle has them."""
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs
 from pcmklog.store import Store, once
 
-FILES = CommandOutput(re.compile(r"(?:^|[/!])etc/drbd\.(?:conf|d/[^/]+\.(?:res|conf))$"))
-TOKEN = re.compile(r'"[^"\n]*"|#.*|[{};]|[^\s{};"#]+')
-MINOR = re.compile(r"\bdevice (?:/dev/drbd|(?:\S+ )?minor )(\d+) ")
-DISK = re.compile(r"(?<![\w-])disk (\S+) ;")
-HOST = re.compile(r"\bon (\S+) \{")
-QUORUM = re.compile(r"(?<![\w-])quorum (\S+) ;")
-GUARD = re.compile(r"(?<![\w-])(?:fencing (?!dont-care)|quorum (?!off)|include |template-file )")
+FILES = CommandOutput(compile_lazily(r"(?:^|[/!])etc/drbd\.(?:conf|d/[^/]+\.(?:res|conf))$"))
+TOKEN = compile_lazily(r'"[^"\n]*"|#.*|[{};]|[^\s{};"#]+')
+MINOR = compile_lazily(r"\bdevice (?:/dev/drbd|(?:\S+ )?minor )(\d+) ")
+DISK = compile_lazily(r"(?<![\w-])disk (\S+) ;")
+HOST = compile_lazily(r"\bon (\S+) \{")
+QUORUM = compile_lazily(r"(?<![\w-])quorum (\S+) ;")
+GUARD = compile_lazily(r"(?<![\w-])(?:fencing (?!dont-care)|quorum (?!off)|include |template-file )")
 """What keeps a disconnected copy from being promoted, or may hide such a setting."""
 
 

@@ -4,10 +4,10 @@
 else.  9 names the resource, and where they apply the device and the peer (`drbd r0/0 drbd0 node2`).
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.replication.config import read_resources
 from pcmklog.store import Store, once
@@ -17,11 +17,11 @@ KINDS = (
     "drbd.changes_counted", "drbd.copies_compared", "drbd.split_brain", "drbd.split_brain_handled",
     "drbd.split_brain_resolved", "drbd.quorum_lost", "drbd.quorum_kept",
 )  # fmt: skip
-PREFIX = re.compile(
+PREFIX = compile_lazily(
     r"\b(?:(?:drbd|d-con) (?P<resource>[^\s:/]+)(?:/\d+ (?P<volume>drbd\d+))?(?: (?P<peer>[^\s:]+))?"
     r"|(?P<device>drbd\d+))$"
 )
-CHANGE = re.compile(r"([\w-]+)\( (\S+) -> ([^\s)]+) ?\)")
+CHANGE = compile_lazily(r"([\w-]+)\( (\S+) -> ([^\s)]+) ?\)")
 HANDSHAKE_S = 2.0  # from a connection to the comparison of its devices
 
 

@@ -1,10 +1,10 @@
 """What shows the state of each copy of a database: attributes, and lines of the service, as its file describes them."""
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.parsers.software.facts import Software, Table, find_software
 from pcmklog.parsers.user_patterns import compile_pattern, join_patterns
@@ -27,7 +27,7 @@ NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
 WINDOW_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
-RETOLD = re.compile(r"\b(?:pacemaker-(?:schedulerd|based)|pengine|cib)(?: *\[\d+\]|:)")
+RETOLD = compile_lazily(r"\b(?:pacemaker-(?:schedulerd|based)|pengine|cib)(?: *\[\d+\]|:)")
 """The daemons that repeat the reason of an old failure, also of one on another node."""
 
 

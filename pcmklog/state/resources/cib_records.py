@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.time.raw_lines import find_chunks, read_parts
 from pcmklog.parsers.cib.values import parse_int
@@ -28,10 +29,10 @@ from pcmklog.store import Store
 MAX_CHUNKS = 8  # of about a megabyte; the latest are read
 MAX_INPUTS = 4  # of the scheduler, beside the newest CIB
 FRESH_S = 5.0  # from the end of an operation to its entry
-ENTRY = re.compile(r"\+ .*?(?:<lrm_rsc_op (?P<added>.*)|/lrm_rsc_op\[[^\]]*\]: +(?P<changed>.*))")
-NODE_ID = re.compile(r"/node_state\[@id='([^']+)'\]")
-MAGIC = re.compile(r"(-?\d{1,4}):(\d{1,4});(\S+)")
-OPERATION = re.compile(r"(.+)_(start|stop|promote|demote|migrate_from|monitor)_(\d{1,12})")
+ENTRY = compile_lazily(r"\+ .*?(?:<lrm_rsc_op (?P<added>.*)|/lrm_rsc_op\[[^\]]*\]: +(?P<changed>.*))")
+NODE_ID = compile_lazily(r"/node_state\[@id='([^']+)'\]")
+MAGIC = compile_lazily(r"(-?\d{1,4}):(\d{1,4});(\S+)")
+OPERATION = compile_lazily(r"(.+)_(start|stop|promote|demote|migrate_from|monitor)_(\d{1,12})")
 PENDING, DONE = "-1", "0"
 BY_STATUS: Mapping[str, Result] = {"1": "cancelled", "2": "timed out"}
 BY_EXIT: Mapping[str, Result] = {"0": "ok", "5": "not installed", "7": "not running", "8": "promoted"}

@@ -3,31 +3,34 @@
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.software.facts import find_software, list_other_names
 from pcmklog.state.host.boots.unit_names import insert_unit_name, map_descriptions
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 
-ENDING = re.compile(
+ENDING = compile_lazily(
     r"\bshut(?:ting)? ?down\b|\bexit(?:ing|ed)\b|\bkill(?:ed|ing) process|\bsignal \d|\bsegfault\b"
     r"|\bSIG(?:TERM|KILL|SEGV|ABRT|INT)\b|\bdumped core\b"
     r"|^Stopp(?:ing|ed) |: Deactivated successfully|: Failed with result|: Succeeded\.",
     re.IGNORECASE,
 )
 """Words with which programs, systemd and the kernel log the end of a process."""
-UNIT = re.compile(r"(?<!\S)\S+\.service\b")
-UNIT_ENDING = re.compile(r"^Stopping |: Main process exited, code=(?:killed|dumped)")
-SHUTDOWN = re.compile(r"\bshutting down\b|\bshutdown complete|\bis shut down\b|\bready to exit\b", re.IGNORECASE)
+UNIT = compile_lazily(r"(?<!\S)\S+\.service\b")
+UNIT_ENDING = compile_lazily(r"^Stopping |: Main process exited, code=(?:killed|dumped)")
+SHUTDOWN = compile_lazily(r"\bshutting down\b|\bshutdown complete|\bis shut down\b|\bready to exit\b", re.IGNORECASE)
 """Words for the end of a whole service, and not of one of its workers."""
-STARTUP = re.compile(
+STARTUP = compile_lazily(
     r"\b(?:re)?start(?:ing|ed)?\b(?! shutdown)|\bresuming\b|\bready (?:for|to accept)\b", re.IGNORECASE
 )
-COMMAND = re.compile(r"USER=\S+ ; COMMAND=(?:\S*/)?(\S+)(.*)")  # of sudo
-CONTROL_SUFFIX = re.compile(r"-?(?:ctl|admin|cli)$")
+COMMAND = compile_lazily(r"USER=\S+ ; COMMAND=(?:\S*/)?(\S+)(.*)")  # of sudo
+CONTROL_SUFFIX = compile_lazily(r"-?(?:ctl|admin|cli)$")
 STOP_VERBS = frozenset({"stop", "shutdown", "quit", "graceful-stop"})
 SHUTDOWN_S = 30.0  # for which a service may log on while it ends
-SESSION = re.compile(r"session (opened|closed) for user (\S+)")  # pam_unix; agents start daemons through su or runuser
+SESSION = compile_lazily(
+    r"session (opened|closed) for user (\S+)"
+)  # pam_unix; agents start daemons through su or runuser
 SESSION_S = 30.0  # a session that was open for longer is not one of a monitor
 REPORTERS = ("", "systemd", "kernel")
 MIN_STEM = 4

@@ -9,6 +9,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Resource
@@ -33,13 +34,13 @@ EFFECT_S = 60.0  # from a command to the stop or the probe that it causes
 DYING_S = 5.0  # after a fatal error, in which a program may still log a backtrace or its shutdown
 MAX_DYING_LINES = 100
 MAX_LINES = 3
-FATAL = re.compile(
+FATAL = compile_lazily(
     r"\b(?:fatal|panic|segfault|segmentation fault|sigsegv|sigabrt|dumped core|core dumped)\b"
     r"|\b(?:unhandled|uncaught) (?:exception|error)|\bassertion\b.*\bfailed"
     r"|\b(?:error|crit(?:ical)?|emerg|exception|out of memory)\b.*\b(?:exiting|terminating|aborting)\b",
     re.IGNORECASE,
 )
-SURVIVABLE = re.compile(r"FATAL:  |(?i:\bno[nt][- ]?fatal|\bPHP Fatal|\bchild\b|\bworker (?:process|pid)|\bretry)")
+SURVIVABLE = compile_lazily(r"FATAL:  |(?i:\bno[nt][- ]?fatal|\bPHP Fatal|\bchild\b|\bworker (?:process|pid)|\bretry)")
 """Errors that end only one session, request or child process.  PostgreSQL writes two spaces after the level."""
 FATAL_ERROR, UNTRACKED, NO_ERROR = "unnoticed-error", "untracked-program", "no-fatal-error"
 """The variants of the findings about a restart.  With the second, the unit hides the death of its program."""

@@ -4,11 +4,11 @@
 logs can show.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import Any
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
@@ -58,7 +58,7 @@ where i.file = 'cib.xml' and regexp_full_match(i.path, 'primitive\\[\\d+\\]\\.id
 order by i.source, w.path
 """,
 )
-IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
+IMPLICIT = compile_lazily(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 REMOTE = ("ocf", "remote")  # the agent of the connection to a remote node
 WRAPPERS = ("master", "clone", "bundle")
 TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again

@@ -5,7 +5,6 @@ while no copy runs anywhere, from the first sign that it was gone rather than fr
 Before its first result and after the end of the logs nothing is known.
 """
 
-import re
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -16,6 +15,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Line
@@ -39,8 +39,8 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 
 PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
-REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
-WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
+REPLICA = compile_lazily(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
+WAS_PROMOTED = compile_lazily(r"\s*(?:Promoted|Master)\b")
 INCONCLUSIVE = ("cancelled", "pending", "not installed")
 STOPPED = ("ok", "not running")
 MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart

@@ -1,10 +1,10 @@
 """One run of a daemon on a node, from its start to its end."""
 
-import re
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.store import Store, once
 
@@ -13,7 +13,7 @@ NO_START = ("refused", "unknown")  # the ends of runs that never began to work
 MCP = "mcp"
 MESSAGING = "messaging"
 CONTROLLER = "controller"
-SPAN = re.compile(r"([\d.]+)(min|ms|s)\b")
+SPAN = compile_lazily(r"([\d.]+)(min|ms|s)\b")
 UNITS = {"min": 60.0, "s": 1.0, "ms": 0.001}
 
 

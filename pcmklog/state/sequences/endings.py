@@ -5,12 +5,12 @@ pacemakerd did and took their connections with it.  What Corosync logs afterward
 logged is no fault when the log of that time is not in the bundle.
 """
 
-import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun, EndSign, get_time
@@ -20,7 +20,7 @@ from pcmklog.store import Store
 
 TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
 ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
-FATAL = re.compile(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
+FATAL = compile_lazily(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
 SIGABRT = 6
 BRIEF_S = 2.0
 

@@ -8,13 +8,14 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Store
 
-PLUGIN_NAME = re.compile(r"(?:openais|classic openais|plugin)", re.IGNORECASE)
-ENGINE_VERSION = re.compile(r"Pacemaker Cluster Manager (\d[\w.]*)")
+PLUGIN_NAME = compile_lazily(r"(?:openais|classic openais|plugin)", re.IGNORECASE)
+ENGINE_VERSION = compile_lazily(r"Pacemaker Cluster Manager (\d[\w.]*)")
 
 
 PARENT_KINDS = (

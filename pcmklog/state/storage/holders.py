@@ -4,11 +4,11 @@ The agent Filesystem signals processes, and unmounts what is mounted below its f
 device, a swap file or an NFS export, which the kernel holds.  Source: resource-agents 4.12.0: heartbeat/Filesystem.
 """
 
-import re
 from collections.abc import Iterator
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
@@ -30,8 +30,10 @@ if TYPE_CHECKING:
 IN_KERNEL = ("loop", "swap", "export")
 RECENT_S = 3600.0  # the kernel does not log that a loop device is detached
 STUCK_S = 10.0  # for which a process or a unit has to resist its end
-PROCESS = re.compile(r"\S+ +(?P<pid>\d+) +\d+ (?:.* \d+:\d\d (?P<command>\S.*))?")  # a row of `ps -f`
-OPEN_VOLUME = re.compile(r"Logical volume (\S+)/(\S+) (?:contains a filesystem in use|in use|is used by)")  # lvm2 2.03
+PROCESS = compile_lazily(r"\S+ +(?P<pid>\d+) +\d+ (?:.* \d+:\d\d (?P<command>\S.*))?")  # a row of `ps -f`
+OPEN_VOLUME = compile_lazily(
+    r"Logical volume (\S+)/(\S+) (?:contains a filesystem in use|in use|is used by)"
+)  # lvm2 2.03
 
 
 class Holder(NamedTuple):

@@ -4,16 +4,16 @@ Up to resource-agents 4.12 the agent complains of each attempt.  Since 4.13 only
 (heartbeat/Filesystem, fs_stop_loop).  A single slow attempt, as when the cache is written out, is no busy file system.
 """
 
-import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Store
 
-UNMOUNT = re.compile(r"Couldn't unmount (/[^\s;,]*)")
+UNMOUNT = compile_lazily(r"Couldn't unmount (/[^\s;,]*)")
 REQUESTED, UNMOUNTED = "block.unmount_requested", "agent.unmounted"
 SEARCHES = ("block.no_process_signalled", "agent.signalled")
 HELD_S = 20.0

@@ -1,12 +1,12 @@
 """What does a rule, or the failed program itself, state as the reason?  Quote it."""
 
 import posixpath
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes import grades
 from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy, name_subject
 from pcmklog.incidents.causes.configuration import (
@@ -68,7 +68,7 @@ from pcmklog.state.resources.tables import list_runs
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b|^Stopping ")  # 143 is 128 + SIGTERM
+TERMINATED = compile_lazily(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b|^Stopping ")  # 143 is 128 + SIGTERM
 EMPTIED_AT_BOOT = ("/run/", "/var/run/")
 MADE_AT_RUNTIME = (*EMPTIED_AT_BOOT, "/var/lib/", "/proc/", "/sys/")
 OF_WRONG_VALUES = ("missing file", "missing or unreadable", "missing device", "name lookup", "file system type", None)
@@ -81,7 +81,7 @@ WITH_LASTING_FIX = ("busy",)  # their step already says what their lesson would 
 OF_ACCESS = ("permission", "owner or mode")
 OF_EXITS = (*OF_ACCESS, "no space", "key mismatch")  # a server that cannot get at its files ends at once
 PACEMAKER_FILES = "/var/lib/pacemaker/"
-DEMANDED_OWNER = re.compile(
+DEMANDED_OWNER = compile_lazily(
     r"\bbe owned (?:and \w+ )?by (?:either )?(?:the )?(?:user \W?|(?=root\b))(?!that|who)([a-z_][\w-]*)"
 )
 SAME_ERROR_S = 5.0  # between what a program prints and what it writes to the system log

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import astuple, replace
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
@@ -50,7 +51,7 @@ CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation 
 """Reasons for which the controller aborts a transition, in the words of its releases."""
 ATTRIBUTE, MEASURED = "Transient attribute change", "(?!fail-count|last-failure|master-).+"
 AGENT_S = 2.0  # between the warning of an agent and the attribute that it sets
-VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
+VERSION = compile_lazily(r"\bcib=(\d+\.\d+)\.\d+")
 
 
 class Plan(NamedTuple):

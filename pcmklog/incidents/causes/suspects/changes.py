@@ -1,11 +1,11 @@
 """Have the changes near a harm judged, and turn the verdicts into claims and steps."""
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.failure import Failure
@@ -36,7 +36,7 @@ from pcmklog.words import clock, listing, natural
 
 MAX_COMMANDS = 3
 MAX_RULED_OUT = 8
-UNIT_SETTING = re.compile(r"(?:Limit|Timeout|Tasks|Memory|CPU|Protect|Private|Restrict|Kill)\w+=[\w%:-]+")
+UNIT_SETTING = compile_lazily(r"(?:Limit|Timeout|Tasks|Memory|CPU|Protect|Private|Restrict|Kill)\w+=[\w%:-]+")
 
 
 def blame_changes(failure: Failure) -> Iterator[Link]:

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.questions import SLACK_S, WhoSet
@@ -30,7 +31,7 @@ from pcmklog.state.resources.operations import ResourceOperation, select_operati
 from pcmklog.state.resources.tables import list_runs
 
 REFUSALS = (2, 6)  # OCF_ERR_ARGS, OCF_ERR_CONFIGURED
-REFUSED = re.compile(r"(?i)not configured|invalid parameter")
+REFUSED = compile_lazily(r"(?i)not configured|invalid parameter")
 OF_RUNNING = ("monitor", "demote")  # they follow a good start, also where the logs lack it
 MIN_VALUE_CHARS = 4  # a shorter value stands in an error by chance
 BELOW, FAR_BELOW = 2, 10  # times the timeout is still no more than the advised one

@@ -8,6 +8,7 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import quote_act, read_typed_commands
 from pcmklog.incidents.causes.failure import Failure
@@ -49,7 +50,7 @@ from pcmklog.words import listing
 
 DEFAULT_PORT = 5405
 FIREWALLD_SERVICE = "high-availability"
-PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
+PORT_RANGE = compile_lazily(r"\b(\d+)[-:](\d+)\b")
 NETWORK_KINDS = ("address", "route")
 NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
 

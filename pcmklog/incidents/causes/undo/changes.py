@@ -1,11 +1,11 @@
 """Choose the steps that take back a change that is the proven cause."""
 
 import posixpath
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import is_logged_command, quote_act
 from pcmklog.incidents.causes.failure import Failure
@@ -36,10 +36,10 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, fill_placeholders, listing
 
-DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
-LOGIN_METHOD = re.compile(r"[\w-]+")
-PLAIN_PATH = re.compile(r"[\w./-]+")
-COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
+DENIED_USER = compile_lazily(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
+LOGIN_METHOD = compile_lazily(r"[\w-]+")
+PLAIN_PATH = compile_lazily(r"[\w./-]+")
+COPIED_FROM = compile_lazily(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
 ROUTING = ("routed", "address-added")
 OF_PAIRS = (None, "key mismatch")
 """The classes of errors about one file that the change of another beside it may lead to."""

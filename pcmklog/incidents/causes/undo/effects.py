@@ -7,6 +7,7 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Remedy, get_entry, get_step
 from pcmklog.incidents.causes.configuration import CONFIGURATION_FILE
 from pcmklog.incidents.causes.undo.edits import CONFIGURATION_SUFFIXES
@@ -31,9 +32,9 @@ from pcmklog.store import Store
 from pcmklog.words import fill_placeholders, listing
 
 FSTAB = "/etc/fstab"
-DROP_IN = re.compile(r"/etc/systemd/system/[^/]+\.d/[^/]+\.conf")
+DROP_IN = compile_lazily(r"/etc/systemd/system/[^/]+\.d/[^/]+\.conf")
 PACKAGED_PROGRAMS = ("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
-WILDCARD = re.compile(r"[*?\[{]")
+WILDCARD = compile_lazily(r"[*?\[{]")
 ONE_AT_A_TIME = ("moved", "masked", "uninstalled", "immutable", "unmounted", "link-down")
 """The effects whose step names a single target."""
 LINK_INVERSES = {

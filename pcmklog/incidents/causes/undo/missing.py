@@ -1,17 +1,17 @@
 """Offer to supply a missing file or unit that a change refers to, and say where the bundle shows one like it."""
 
 import posixpath
-import re
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Remedy, get_step
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.state.host.collected.similar_names import find_similar_name, list_nodes_with
 from pcmklog.store import Store
 from pcmklog.words import listing
 
-MISSING_UNIT = re.compile(r"\bUnit ([\w@:.\\-]+\.[a-z]+) (?:not found|failed to load: No such file)")
-NAME = re.compile(r"(?:[\w@+./-]|\\x)+")
+MISSING_UNIT = compile_lazily(r"\bUnit ([\w@:.\\-]+\.[a-z]+) (?:not found|failed to load: No such file)")
+NAME = compile_lazily(r"(?:[\w@+./-]|\\x)+")
 OF_MISSING_FILES = ("missing file", "missing or unreadable")
 
 

@@ -5,6 +5,7 @@ Source: ip-route(8) and ip-address(8) 6.1, iptables(8) 1.8.9, firewall-cmd(1) 1.
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.undo.effects import invert_link_down
 from pcmklog.incidents.causes.undo.guard import Undo
 from pcmklog.state.history.change import Change
@@ -17,7 +18,7 @@ INVERSES = (
     (r"ufw ((?:deny|reject) .+)", r"ufw delete \1"),
 )
 """A command and its inverse.  What a rule or route has replaced is not known, so such a command has none."""
-NEW_CHAIN = re.compile(r"\badd chain (\w+ [\w-]+ [\w-]+) \{(?![^}]*\bdrop\b)")
+NEW_CHAIN = compile_lazily(r"\badd chain (\w+ [\w-]+ [\w-]+) \{(?![^}]*\bdrop\b)")
 
 
 def invert_network_change(change: Change, words: str) -> Undo:

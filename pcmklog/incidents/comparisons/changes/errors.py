@@ -4,6 +4,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.comparisons.changes.value import LoggedError
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason
@@ -18,7 +19,9 @@ MIN_REPEATS, MAX_EARLIER = 3, 4
 LOOK_BACK_S = 7 * 86400.0  # for an error that led to an exhausted resource
 CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync (?:cfgtool|quorumtool|cmapctl)", "stonith")
 MAX_OUTPUT_LINES = 40  # a command that could not run prints little
-LOADER_ERROR = re.compile(r"error while loading shared libraries|symbol lookup error|^(?:Import|ModuleNotFound)Error: ")
+LOADER_ERROR = compile_lazily(
+    r"error while loading shared libraries|symbol lookup error|^(?:Import|ModuleNotFound)Error: "
+)
 LATE_REASONS = (*OF_WHOLE_NODE, "certificate dates", "expired account")
 
 

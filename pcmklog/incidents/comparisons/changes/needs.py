@@ -4,9 +4,9 @@
 the names of a failure in any text, such as a log message or a line of a file.
 """
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.comparisons.changes import surroundings
 from pcmklog.incidents.comparisons.changes.value import Failed, Link, LinkKind
 from pcmklog.incidents.comparisons.focus import Focus
@@ -47,7 +47,7 @@ KIND_BY_PART: dict[str, ObjectKind] = {
     "account": "user",
     "interface": "interface",
 }
-SECRET = re.compile(r"(?i)pass|secret|token|key$")
+SECRET = compile_lazily(r"(?i)pass|secret|token|key$")
 POINTS: Mapping[RelationKind, float] = {"error": 3.0, "failed": 2.5, "word": 1.5, "needed": 1.5, "topic": 1.5}
 FOR_SECOND = 0.5  # the share with which a relation of another kind counts
 MIN_WORD = 4  # characters

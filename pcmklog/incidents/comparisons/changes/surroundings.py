@@ -1,6 +1,5 @@
 """Find what a failed service depends on from its collected files and from the logs around its operations."""
 
-import re
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
@@ -19,7 +18,7 @@ UNIT_DIRECTORY = "/etc/systemd/system"
 OPERATION_S = 30.0  # before its failure, in which an agent switches to the account of its service
 TOGETHER_S, MONITOR_S = 1.0, 300.0  # between two steps of one systemd transaction; from a stop to its detection
 SWITCHES_USER = compile_lazily(r"\(to ([\w.-]+)\) root on none|pam_unix\(runuser[\w-]*:\w+\): .*\buser ([\w.-]+)")
-MAY_SWITCH_USER = re.compile(rb"\(to |runuser")
+MAY_SWITCH_USER = compile_lazily(rb"\(to |runuser")
 
 
 def link_files(store: Store, node: str, places: Collection[str]) -> list[Link]:

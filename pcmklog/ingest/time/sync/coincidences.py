@@ -4,10 +4,10 @@ Ring ids count up from the same start in every cluster, and so do the lines that
 offset only if something else shows that the two nodes belong together.
 """
 
-import re
 from collections import defaultdict
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.clusters import LISTED, SHOWN
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.time.sync.sync_points import BESIDE_S, NEAR_S, SyncPoint, SyncPoints
@@ -22,7 +22,7 @@ from event e cross join unnest([e.fields->>'node', e.fields->>'target', e.fields
 left join node_alias a on a.host = n.name
 where e.node is not null and n.name is not null
 """
-NO_NAME = re.compile(rf"\d*|\W.*|{NOBODY}|none|null|unknown")  # node ids are the same in all clusters too
+NO_NAME = compile_lazily(rf"\d*|\W.*|{NOBODY}|none|null|unknown")  # node ids are the same in all clusters too
 
 
 def drop_coincidences(store: Store, pairs: SyncPoints) -> SyncPoints:

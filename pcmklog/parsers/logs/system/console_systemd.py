@@ -6,10 +6,10 @@
          Starting Corosync Cluster Engine...
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "console-systemd"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"\[(?:  OK  |FAILED|DEPEND| TIME | INFO | WARN |ASSERT| SKIP )\] (?=\S)| {9}(?=(?:Starting|Stopping) )"
 )
 STAMP = "none"

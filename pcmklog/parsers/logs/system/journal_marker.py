@@ -7,10 +7,10 @@
 -- No entries --
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "journal-marker"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?=-- (?:Reboot --|Boot [0-9a-f]{32} --|No entries --|(?:Logs begin|Journal begins|Journal starts) at ))"
 )
 STAMP = "none"

@@ -6,12 +6,11 @@
 [  123.456789] pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5          with `--no-hostname`
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import CLUSTER, COUNTED_BY_DLM, HOST
 
 NAME = "journal-monotonic"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"\[ *\d+\.\d{6}(?: *<[^>\n]{1,24}>| {1,24})?\] (?:" + HOST + rb"|(?=(?:" + CLUSTER + rb")\[))"
     # Without a pid the kernel's own `usb 1-1: text` would look the same.
     + rb"(?P<prog>kernel(?=:)|(?P<dlm>dlm_controld)(?=\[)|[^\s\[\]:]+(?=\[\d))(?:\[(?P<pid>\d+)\])?:"

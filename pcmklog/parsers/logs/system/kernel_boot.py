@@ -5,15 +5,14 @@
 kern  :err   : [   12.678901] Out of memory: Killed process 2306 (corosync)
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import CLUSTER
 
 NAME = "kernel-boot"
 LEVEL = rb"(?:<\d{1,3}>|[a-z]+ *:(?P<sev>[a-z]+) *: )?"
 # A host and a program, or one of the cluster alone, are for `journal_monotonic.py`.
 JOURNAL = rb"(?! [^\s:\[\]]+ (?:kernel|[^\s\[\]:]+\[\d+\]):| (?:" + CLUSTER + rb")\[\d+\]:)"
-HEADER = re.compile(LEVEL + rb"\[ *\d+\.\d{6}\](?=[ \t])" + JOURNAL)
+HEADER = compile_lazily(LEVEL + rb"\[ *\d+\.\d{6}\](?=[ \t])" + JOURNAL)
 STAMP = "none"
 PROG = "kernel"
 ORDER = 72

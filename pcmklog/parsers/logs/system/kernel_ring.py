@@ -5,12 +5,11 @@
 kern  :err   : [Mon Nov  2 10:15:01 2026] Out of memory: Killed process 2306 (corosync)
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.logs.system.kernel_boot import JOURNAL, LEVEL
 
 NAME = "kernel-ring"
-HEADER = re.compile(
+HEADER = compile_lazily(
     LEVEL
     + rb"\[(?:[A-Z\x80-\xff][a-z\x80-\xff]{1,5}\.? )?(?P<ts>[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d(?: \d{4})?)\]"
     + JOURNAL

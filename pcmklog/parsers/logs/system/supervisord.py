@@ -4,11 +4,11 @@
 2026-11-02 10:15:10,184 INFO gave up: corosync-qnetd entered FATAL state, too many start retries too quickly
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "supervisord"
 # Many programs write such a time and level: the words have to be those of supervisord.
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?P<ts>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}) (?P<sev>CRIT|ERRO|WARN|INFO|DEBG) "
     rb"(?=(?:exited|gave up|spawned|spawnerr|stopped|success): "
     rb"|(?:supervisord started|Set uid to user) |received SIG|waiting for )"

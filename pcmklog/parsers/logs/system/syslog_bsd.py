@@ -10,12 +10,11 @@ Nov  2 10:15:01 alpha dlm_controld[2210]: 4711 dlm_controld 4.0.9 started
 Nov  2 10:15:01 alpha last message repeated 3 times
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import COUNTED_BY_DLM, HOST, PID_BEHIND, PROGRAM, SYSLOG_PREFIX, UNTAGGED
 
 NAME = "syslog"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?:<(?P<sev>\d{1,3})>)?(?P<ts>[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d(?:\.\d{1,6})?) "
     rb""
     + HOST

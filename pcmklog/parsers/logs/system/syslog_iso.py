@@ -7,12 +7,11 @@
 2026-11-02T10:15:01.123456+01:00 alpha last message repeated 3 times
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import COUNTED_BY_DLM, HOST, PID_BEHIND, PROGRAM, SYSLOG_PREFIX, UNTAGGED
 
 NAME = "syslog-iso"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?:<(?P<sev>\d{1,3})>)?"
     rb"(?P<ts>\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d{1,9}|,\d{3}(?!\d))?(?:Z|[+-]\d\d:?\d\d)?) "
     rb"(?!(?:CRIT|ERRO|WARN|INFO|DEBG) )"  # of supervisord

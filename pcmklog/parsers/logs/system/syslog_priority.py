@@ -3,11 +3,10 @@
 Mar 12 10:15:02 alpha <daemon.info> systemd[1]:Starting Corosync Cluster Engine...
 """
 
-import re
-
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers._parts import HOST, PROGRAM
 
 NAME = "syslog-priority"
-HEADER = re.compile(rb"(?P<ts>[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d) " + HOST + rb"<[a-z\d]+\.[a-z]+> " + PROGRAM)
+HEADER = compile_lazily(rb"(?P<ts>[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d) " + HOST + rb"<[a-z\d]+\.[a-z]+> " + PROGRAM)
 STAMP = "bsd"
 ORDER = 61

@@ -6,10 +6,10 @@
 1 - alpha corosync 2112 - - [TOTEM ] A processor failed, forming new configuration.
 """
 
-import re
+from pcmklog.common.lazy_regex import compile_lazily
 
 NAME = "syslog-rfc5424"
-HEADER = re.compile(
+HEADER = compile_lazily(
     rb"(?:<(?P<sev>\d{1,3})>\d |\d (?=- ))?"
     rb"(?:(?P<ts>\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d))|(?<=\d )-) "
     rb"(?P<host>[^\s:]\S*) (?P<prog>(?P<dlm>dlm_controld)(?= )|[^\s:\[]+) (?:(?P<pid>\d+)|-|[^\s:]+) [^\s:]+ "

@@ -9,24 +9,24 @@
 Sources: user/v9/drbdsetup.c of drbd-utils, drbd/drbd_proc.c of DRBD 8.4.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "drbdadm status"
 HOLDS = (TOOL,)  # the lines of nodes look like those of resources
-BEGINS = re.compile(
+BEGINS = compile_lazily(
     r"[ \t]*(?:[\w.-]+ (?:node-id:\d+ )?role:(?:Primary|Secondary)\b|\d{1,4}: cs:[A-Z]\w+"
     r"|\d{1,4}:[\w./-]+ +(?:Connected|StandAlone|WFConnection)\S* +\w+/\w+ +\w+/\w+)"
 )
-NAMED = re.compile(r"\s*(?P<name>[\w.-]+) (?:[\w-]+:\S+ ?)+$")
-ON_A_LINE = re.compile(
+NAMED = compile_lazily(r"\s*(?P<name>[\w.-]+) (?:[\w-]+:\S+ ?)+$")
+ON_A_LINE = compile_lazily(
     r"\s*(?P<minor>\d+):(?P<name>[\w./-]*) +(?:cs:)?(?P<connection>[A-Z]\w+)\S* +(?:ro:|st:)?\w+/\w+"
     r" +(?:ds:)?(?P<disk>\w+)/(?P<peer>\w+)(?: +[ABC])?(?: +(?P<flags>[rs][\w-]{3,}))?"
 )
-VALUE = re.compile(r"(?<![\w-])(?P<key>[a-z][\w-]*):(?P<value>[\w.,%-]+)")
+VALUE = compile_lazily(r"(?<![\w-])(?P<key>[a-z][\w-]*):(?P<value>[\w.,%-]+)")
 CUT_OFF = ("Connecting", "WFConnection", "Unconnected", "Timeout", "BrokenPipe", "NetworkFailure", "ProtocolError")
 
 

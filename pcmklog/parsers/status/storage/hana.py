@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "SAPHanaSR-showAttr"
@@ -30,13 +31,13 @@ PATH = (
     r"[ \t]*(?:[\dT:-]+ )?(?P<area>Global|Resource|Sites?|Hosts?)/(?P<owner>[\w.-]+)/(?P<column>[\w-]+)="
     r'"(?P<value>[^"]*)"'
 )
-BEGINS = re.compile(f"{HEADER}|{PATH}")
-ALONE = re.compile(rf"[ \t]*[\w.-]+ +(?:{CLONE_STATE}) .*\b\d:[PSN]:\w*:")  # a row that `grep` picked
-RULE = re.compile(r"\s*-+\s*$")
-WORD = re.compile(r"\S+")
-NAME = re.compile(r"\w[\w.-]*")
-SID = re.compile(r"[A-Z][A-Z0-9]{2}")
-LPT = re.compile(r"lpa_(\w{3})_lpt")
+BEGINS = compile_lazily(f"{HEADER}|{PATH}")
+ALONE = compile_lazily(rf"[ \t]*[\w.-]+ +(?:{CLONE_STATE}) .*\b\d:[PSN]:\w*:")  # a row that `grep` picked
+RULE = compile_lazily(r"\s*-+\s*$")
+WORD = compile_lazily(r"\S+")
+NAME = compile_lazily(r"\w[\w.-]*")
+SID = compile_lazily(r"[A-Z][A-Z0-9]{2}")
+LPT = compile_lazily(r"lpa_(\w{3})_lpt")
 SHAPES = {
     "clone_state": CLONE_STATE, "roles": r"[\w?-]*(?::[\w?-]*){3,5}", "score": r"-?(?:\d+|INFINITY)",
     "sync_state": SYNC_STATE, "srHook": SYNC_STATE, "srPoll": SYNC_STATE, "node_state": r"online|offline|\d+",

@@ -8,25 +8,25 @@ Columns are found by their heading; where it was left out, by what is in the cel
 Source: linstor_client/commands/node_cmds.py, rsc_cmds.py and vlm_cmds.py of linstor-client.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "linstor"
 HOLDS = ()
 EDGE = "(?:\\||\u250a|\u2502)"  # as text, and drawn
 CELL = rf"[ \t]*{EDGE}[ \t]*"
-EDGES = re.compile(EDGE)
-BEGINS = re.compile(
+EDGES = compile_lazily(EDGE)
+BEGINS = compile_lazily(
     rf"(?:{CELL}|[ \t]*)(?:ResourceName{CELL}Node|Node{CELL}(?:NodeType|Resource)|Resource{CELL}Node){CELL}"
 )
-ALONE = re.compile(
+ALONE = compile_lazily(
     rf"(?:{CELL}|[ \t]*)[\w.-]+{CELL}"
     rf"(?:(?:COMBINED|SATELLITE){CELL}|[\w.-]+{CELL}(?:[^/\n]*{EDGE}[ \t]*)?(?:InUse|Unused){CELL})"
 )
-CONNECTION = re.compile(r"(?P<state>[A-Z]\w+)\((?P<peers>[^)]*)\)")
+CONNECTION = compile_lazily(r"(?P<state>[A-Z]\w+)\((?P<peers>[^)]*)\)")
 TYPES = ("COMBINED", "SATELLITE", "CONTROLLER", "AUXILIARY")
 DISKS = (
     "UpToDate", "Diskless", "TieBreaker", "Inconsistent", "Outdated", "Failed", "DUnknown", "Unknown", "Error",

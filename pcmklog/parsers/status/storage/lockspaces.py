@@ -7,25 +7,25 @@
 Source: dlm_tool/main.c of dlm 4, group/tool/main.c and fence/fence_tool/fence_tool.c of Red Hat's cluster 2 and 3.
 """
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "dlm_tool"
 HOLDS = ()
-BEGINS = re.compile(
+BEGINS = compile_lazily(
     r"[ \t]*(?:dlm lockspaces|fence domain|cluster nodeid \d+ quorate [01]|type +level +name +id +state)\b"
 )
-ALONE = re.compile(
+ALONE = compile_lazily(
     r"[ \t]*(?:(?:flags|id) +0x[\da-f]{8}\b|node \d+ [MX] add \d+ rem \d+"
     r"|(?:fence|dlm|gfs) +[012] +\S+ +[\da-f]{8} +(?:FAIL|JOIN|LEAVE)_)"
 )
-CLUSTER = re.compile(r"\s*cluster nodeid \d+ quorate (?P<quorate>[01])")
-FAILED = re.compile(r"\s*node (?P<node>\d+) X add \d+ rem \d+ fail (?P<failed>\d+) fence (?P<fenced>\d+)")
-STOPPED = re.compile(r"\s*flags +0x[\da-f]+.* kern_stop\b")
-WAITING = re.compile(r"\s*new status .*\bfencing\b|\s*victim now +[1-9]")  # `answers.toml` has both
-GROUP = re.compile(r"\s*(?:fence|dlm|gfs) +[012] +\S+ +[\da-f]{8} +(?P<event>FAIL|JOIN)_\w+")
+CLUSTER = compile_lazily(r"\s*cluster nodeid \d+ quorate (?P<quorate>[01])")
+FAILED = compile_lazily(r"\s*node (?P<node>\d+) X add \d+ rem \d+ fail (?P<failed>\d+) fence (?P<fenced>\d+)")
+STOPPED = compile_lazily(r"\s*flags +0x[\da-f]+.* kern_stop\b")
+WAITING = compile_lazily(r"\s*new status .*\bfencing\b|\s*victim now +[1-9]")  # `answers.toml` has both
+GROUP = compile_lazily(r"\s*(?:fence|dlm|gfs) +[012] +\S+ +[\da-f]{8} +(?P<event>FAIL|JOIN)_\w+")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

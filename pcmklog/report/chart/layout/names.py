@@ -1,15 +1,15 @@
 """Shorten the names in a picture so that they remain distinguishable from each other."""
 
-import re
 from collections import Counter
 from collections.abc import Callable, Iterable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.blocks.model import Piece, Text
 from pcmklog.report.chart.layout.measure import ELLIPSIS, MAX_CHARACTERS, Font, is_code, measure_text, shorten_text
 from pcmklog.words import count_common_start
 
 MIN_LENGTH = 8  # of a name within a longer text; below that, the end of the text is cut instead
-WORD = re.compile(r"[^\W_]+")
+WORD = compile_lazily(r"[^\W_]+")
 WORD_WEIGHT = 0.25  # how much nearer a character counts if its word has a difference
 
 

@@ -1,6 +1,5 @@
 """Scan the raw lines of time ranges as columns, without splitting them: a block is about a megabyte of one file."""
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache, partial
 from math import inf
@@ -8,6 +7,7 @@ from typing import NamedTuple, Protocol
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import Record
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
@@ -18,7 +18,7 @@ from pcmklog.state.host.logs.system_logs import ROUTINE, SplitChunk
 from pcmklog.store import Row, Store
 
 VARIABLE = b"0123456789abcdefABCDEF"
-PROGRAM = re.compile(rb"(?<!\S)[^\s\[:]++(?:\[\]|: )")  # in a line without its variable characters
+PROGRAM = compile_lazily(rb"(?<!\S)[^\s\[:]++(?:\[\]|: )")  # in a line without its variable characters
 NO_DIGITS = dict.fromkeys(b"0123456789")
 MAX_HEADER = 160
 BLOCK_PAGES = 64

@@ -4,13 +4,13 @@ All lines of the time ranges are scanned as columns (`blocks.py`); only those th
 and kept.  They are returned in the order of their priority, so a view that has less room drops the last ones.
 """
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents import storm
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.failures.ranking import is_foreign
@@ -52,7 +52,7 @@ RARE_BEFORE_S = 60.0  # before the begin of an incident
 PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
 QUIET_LEVELS = ("info", "debug", "trace")
 
-PROGRAM = re.compile(r" ([^\s\[:]++)(?:\[\d+\]|: )")
+PROGRAM = compile_lazily(r" ([^\s\[:]++)(?:\[\d+\]|: )")
 
 Place = tuple[str, int]
 

@@ -1,11 +1,11 @@
 """Build the table of incidents with which a report of several begins."""
 
-import re
 from collections.abc import Sequence
 from dataclasses import fields
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.impact.downtime import is_lasting, measure_downtime
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pcmklog.report.narrative.plain import PlainNarrative
 
 MAX_ROWS = 250
-NUMBER = re.compile(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
+NUMBER = compile_lazily(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
 COMMON_FIELDS = frozenset(Claim.__annotations__)
 STATES = {"no": "open", "unknown": "unknown", "yes": "recovered"}  # by the recovery, the worst first
 

@@ -1,8 +1,8 @@
 """Write the short answer: "Question", "Cause", "Impact", "State at the end of the logs" and "Still at risk"."""
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -28,7 +28,7 @@ from pcmklog.words import join_first
 MAX_TIMES = 4  # in one cell
 MIN_TABLE_ROWS = 3  # fewer outages are sentences
 RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
-NOTHING_FAILED = re.compile(r"(?i)nothing (?:has )?failed\b")  # how an author's title or cause begins
+NOTHING_FAILED = compile_lazily(r"(?i)nothing (?:has )?failed\b")  # how an author's title or cause begins
 NO_FENCING_READ = "The readable part of the logs shows no fencing."
 
 

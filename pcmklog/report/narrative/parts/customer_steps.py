@@ -13,6 +13,7 @@ from functools import cache, partial
 from typing import Any, Final, NamedTuple, cast
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
 from pcmklog.report.narrative.keys.types import Incident, Postmortem
@@ -22,8 +23,8 @@ from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.words import version_key
 
-OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
-REFERENCE = re.compile(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
+OWN_COMMAND = compile_lazily(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
+REFERENCE = compile_lazily(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
 STEP_KEYS: Final = "now", "fix", "prevention"
 
 

@@ -1,8 +1,8 @@
 """List the findings with their log lines, for the details of a ticket.  Findings with the same code share a section."""
 
-import re
 from collections.abc import Iterable, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, order, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -31,7 +31,7 @@ MAX_LINES, MAX_PLACES = 3, 4  # that are quoted, and that are only cited
 MAX_REPEATS, MAX_CAUSES, MAX_MINOR_CODES = 4, 4, 12
 LINE_LENGTH, PATH_LENGTH = 240, 160
 TITLE_LENGTH = 2000  # only a title that quotes a runaway log line is longer
-STEP_NUMBER = re.compile(r"(?m)^(\d+)\. ")
+STEP_NUMBER = compile_lazily(r"(?m)^(\d+)\. ")
 
 Group = Sequence[LinkedFinding]
 

@@ -1,9 +1,9 @@
 """Open a document on several incidents: their totals, and a table in order of time."""
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -29,7 +29,7 @@ from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
 MAX_LABELS = 8
-SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-Z`])")
+SENTENCE_END = compile_lazily(r"(?<=[.!?])\s+(?=[A-Z`])")
 
 
 def sort_by_time(accounts: Sequence[Account]) -> list[Account]:

@@ -5,7 +5,6 @@ import gzip
 import io
 import lzma
 import posixpath
-import re
 import tarfile
 import tempfile
 from collections import Counter
@@ -19,6 +18,7 @@ import zstandard
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text_file
 from pcmklog.bundle.unread import COPY_LISTING, NoteFields, format_damage, select_unread_logs, summarize_unread_logs
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import UNREAD_CIB, Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
@@ -34,7 +34,7 @@ BLOCK = 1 << 20
 GZIP_LEVEL = 6  # level 9, the default of `tarfile`, takes almost twice as long and saves 2 %
 IN_MEMORY = 16 << 20
 ZONE = b"TZif"  # the rules of a time zone
-ARCHIVED = re.compile(r"(?:\.(?:tar|tgz|tbz2?|txz|zip|gz|bz2|xz|zst))+!")
+ARCHIVED = compile_lazily(r"(?:\.(?:tar|tgz|tbz2?|txz|zip|gz|bz2|xz|zst))+!")
 COMPRESSORS: dict[str, Callable[[Any], Any]] = {
     ".gz": lambda file: gzip.GzipFile("", "wb", GZIP_LEVEL, file, mtime=0),
     ".bz2": lambda file: bz2.BZ2File(file, "wb"),

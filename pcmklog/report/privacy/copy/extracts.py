@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from itertools import groupby
 from pathlib import PurePosixPath
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.boots.unit_order import read_unit_properties
 from pcmklog.state.host.collected import accounts
 from pcmklog.state.host.collected.outputs import find_outputs, read_outputs
@@ -17,8 +18,8 @@ from pcmklog.state.host.filters.listings import IPTABLES, NFT, ZONES
 from pcmklog.store import Row, Store
 
 FOLDER = "pcmklog-extracts"
-BELOW_NODE = re.compile(r"(?<![^/!])(?:(?:etc|usr|lib|run|sos_commands)/.*|[^/!]+\.txt!.*|[^/!]+)$")
-FREE_TEXT = re.compile(
+BELOW_NODE = compile_lazily(r"(?<![^/!])(?:(?:etc|usr|lib|run|sos_commands)/.*|[^/!]+\.txt!.*|[^/!]+)$")
+FREE_TEXT = compile_lazily(
     r'(?P<name>comment|prefix|string|STRING match)(?P<sign>[ =]+)(?:"(?:\\.|[^"\\])*"|(?!--)\S+)|/\*.*'
 )
 FIRST_PERSONAL_ID = 1000

@@ -5,20 +5,20 @@ Some rules use a fact about a file that is left out, such as its name or whether
 replaced by generated text that preserves this fact, so that the copy gives the same findings.
 """
 
-import re
 from enum import StrEnum
 from typing import NamedTuple
 
 from pcmklog.bundle import kinds
 from pcmklog.bundle.files import SCHEDULER_INPUT, SECRET_PATH
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.nodes import NODE_FILE
 from pcmklog.model import STATUS_FORMAT
 from pcmklog.state.host.collected.files import find_current_logs, find_named_outputs
 from pcmklog.state.host.collected.unknown_formats import list_unknown_logs
 from pcmklog.store import Row, Store
 
-AUTHKEY = re.compile(r"(?:^|/)authkey$")
-PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")
+AUTHKEY = compile_lazily(r"(?:^|/)authkey$")
+PCSD_LOG = compile_lazily(r"(?:^|[/!])pcsd\.log[^/!]*$")
 RECOGNISED_ROLES = ("log", "config", "extract")
 RECOGNISED_FORMATS = (STATUS_FORMAT, "older CIB")
 MAX_FILLER_LINES = 100

@@ -6,16 +6,17 @@ from functools import cache
 from typing import Any
 
 from pcmklog.common import automata, packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.report.privacy.identity.ordinary import is_known_term
 
 PLACEHOLDERS = {"<name>": r"([A-Za-z][\w.-]{2,252}+)", "<words>": r"^(?: [^\s;|&]{1,200}+){0,20}?"}
 BEFORE_PROGRAM = (b"bin/", b"COMMAND=", b"CMD (", b"sudo ", b"\n", b"$ ", b"]# ", b"&& ", b"-c ", b"-c '", b'="', b": ")
-DOTTED = re.compile(rb"(?<![\w.-])[\w-]{1,63}+(?:\.[\w-]{1,63}+)+")
+DOTTED = compile_lazily(rb"(?<![\w.-])[\w-]{1,63}+(?:\.[\w-]{1,63}+)+")
 """A whole word with dots in it."""
-REVERSED_NAME = re.compile(rb"([a-zA-Z]+(?:\.[\w-]{1,63}+)+)(@?)")
-NUMBERED = re.compile(r"(?![0-9a-f-]{8,}$)[a-z][a-z-]+\d[a-z0-9-]*", re.IGNORECASE)
-HOST = re.compile(r"(?![0-9a-f]{12,}$)[a-z][\w-]*[a-z0-9](?:\.[\w-]+)*", re.IGNORECASE)
+REVERSED_NAME = compile_lazily(rb"([a-zA-Z]+(?:\.[\w-]{1,63}+)+)(@?)")
+NUMBERED = compile_lazily(r"(?![0-9a-f-]{8,}$)[a-z][a-z-]+\d[a-z0-9-]*", re.IGNORECASE)
+HOST = compile_lazily(r"(?![0-9a-f]{12,}$)[a-z][\w-]*[a-z0-9](?:\.[\w-]+)*", re.IGNORECASE)
 SHORTEST, LONGEST, LONGEST_COMMAND = 3, 254, 1000  # characters
 
 

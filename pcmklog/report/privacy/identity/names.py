@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.bundle import kinds
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
@@ -57,26 +58,26 @@ CHUNKS = "select c.place, c.size, s.role from chunk c join source s on s.id = c.
 
 UUID = r"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"
 CONFIGURATION_PATTERNS = {
-    "resource": re.compile(
+    "resource": compile_lazily(
         rb"<(?:primitive|clone|master|group|bundle|template|fencedevice|service|vm|fs|ip|lvm|script)\b[^<>]*?"
         rb"\s(?:id|name)=[\"']([^\"'<>]+)|^\s*(?:primitive|clone|group|ms)\s+([\w.-]+)\s",
         re.MULTILINE,
     ),
-    "node": re.compile(
+    "node": compile_lazily(
         rb"<(?:node|clusternode)\b[^<>]*?\s(?:uname|name)=[\"']([^\"'<>]+)|<node_state\b[^<>]*?\suname=[\"']([^\"'<>]+)"
     ),
-    "cluster": re.compile(
+    "cluster": compile_lazily(
         rb"<cluster\b[^<>]*?\sname=[\"']([^\"'<>]+)|^\s*cluster_?name\s*[:=]\s*([\w.-]+)", re.MULTILINE | re.IGNORECASE
     ),
-    "domain": re.compile(
+    "domain": compile_lazily(
         rb"^[ \t]*(?:domain|search)((?:[ \t]+[\w.-]+\.[a-z]{2,}\.?)+)[ \t\r]*$", re.MULTILINE | re.IGNORECASE
     ),
-    "id": re.compile(rb"^\tUUID: (%s)" % UUID.encode(), re.MULTILINE),  # dmidecode
+    "id": compile_lazily(rb"^\tUUID: (%s)" % UUID.encode(), re.MULTILINE),  # dmidecode
 }
 """Searched in all files but logs. A group holds one name, or several with blanks between them."""
 # Separate expressions that begin with a literal are many times faster than one alternation.
 USERS = tuple(
-    re.compile(before + rb"([\w.-]+)" + after)
+    compile_lazily(before + rb"([\w.-]+)" + after)
     for before, after in (
         (rb"/home/", b""),
         (rb"sudo(?<!\wsudo)(?:\[\d+\])?: +", b" :"),
@@ -90,7 +91,7 @@ USERS = tuple(
     )
 )
 LOGGED_CLUSTERS = tuple(
-    re.compile(before + rb"([\w.-]+)")
+    compile_lazily(before + rb"([\w.-]+)")
     for before in (
         rb'name="cluster-name" value="',
         rb"-cluster-name'\]: +@value=",
@@ -102,7 +103,7 @@ LOGGED_CLUSTERS = tuple(
     )
 )
 IDENTIFIERS = tuple(
-    re.compile(pattern)
+    compile_lazily(pattern)
     for pattern in (
         rb"Machine ID: ([0-9a-f]{32})\b",
         rb"_MACHINE_ID\W{1,6}([0-9a-f]{32})\b",
@@ -121,7 +122,7 @@ IDENTIFIERS = tuple(
     )
 )
 NODE_IDS = tuple(
-    re.compile(pattern)
+    compile_lazily(pattern)
     for pattern in (
         rb"ode(?:_state)?[ _-]?(?:[iI][dD])?[ :=\"'(]{1,4}(\d{8,10})\b",
         rb"\(id=(\d{8,10})\b",
@@ -135,12 +136,12 @@ NAME_PATTERNS = PatternGroup(
     for pattern in patterns
 )
 NODE_ID_PATTERNS = PatternGroup(("node id", pattern) for pattern in NODE_IDS)
-PLAUSIBLE = re.compile(r"(?=.*[^\W\d_])[\w][\w.:@+-]*", re.ASCII)
-ADDRESS = re.compile(r"[\d.]+|[0-9a-f:]*:[0-9a-f:]*")
-INSTANCE = re.compile(r":\d+$")
-LOOPBACK_NAME = re.compile(r"(?:localhost[46]?|ip(?:v)?6-\w+)(?:\.localdomain[46]?)?")
-SUFFIXES = re.compile(r"(?:\.[a-z][a-z0-9]{0,4})+$")
-ARCHIVE = re.compile(r"\.(?:tar|tgz|tbz2?|txz|zip)\b")
+PLAUSIBLE = compile_lazily(r"(?=.*[^\W\d_])[\w][\w.:@+-]*", re.ASCII)
+ADDRESS = compile_lazily(r"[\d.]+|[0-9a-f:]*:[0-9a-f:]*")
+INSTANCE = compile_lazily(r":\d+$")
+LOOPBACK_NAME = compile_lazily(r"(?:localhost[46]?|ip(?:v)?6-\w+)(?:\.localdomain[46]?)?")
+SUFFIXES = compile_lazily(r"(?:\.[a-z][a-z0-9]{0,4})+$")
+ARCHIVE = compile_lazily(r"\.(?:tar|tgz|tbz2?|txz|zip)\b")
 PUBLIC_DOMAINS = frozenset(
     {"local", "localdomain", "localhost", "com", "org", "net", "example.com", "example.org", "example.net"}
     | {"clusterlabs.org", "rsyslog.com", "w3.org"}

@@ -1,17 +1,17 @@
 """Words that stay when names are replaced: those of the messages that we know, of daemons, and common names."""
 
-import re
 from collections.abc import Iterator
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Catalog
 from pcmklog.parsers import daemons
 
-PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")
-TERM = re.compile(r"(?<![a-z0-9])[a-z]+(?:[_-][a-z]+)*(?![a-z0-9])")
+PART, WHOLE = compile_lazily(r"[A-Za-z0-9]+"), compile_lazily(r"[\w.-]+")
+TERM = compile_lazily(r"(?<![a-z0-9])[a-z]+(?:[_-][a-z]+)*(?![a-z0-9])")
 WITH_TERMS = ("parsers", "state", "rules", "incidents")
 
 

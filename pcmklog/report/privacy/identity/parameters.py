@@ -7,15 +7,17 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 
+from pcmklog.common.lazy_regex import compile_lazily
+
 KIND_BY_NAME = {
-    "host": re.compile(
+    "host": compile_lazily(
         r"(?:host(?:_?name)?s?|(?:host|node)_?(?:list|map)|node_?name|addr(?:ess)?(?:es)?|server(?:_?name)?|portals?"
         r"|(?:^|_)(?:ip|port|plug|proxy|cname|fullname|clientspec|hosts_allow|(?:remote|pve)_node|cluster_nodes)"
         r"|(?:^|_)(?:upstream|endpoint|gateway|broker|relay|peer)s?"
         r"|ping_targets)$"
     ),
-    "user": re.compile(r"(?:user(?:_?name|s)?|login|owner)$"),
-    "account": re.compile(
+    "user": compile_lazily(r"(?:user(?:_?name|s)?|login|owner)$"),
+    "account": compile_lazily(
         r"(?:account(?:_?(?:id|name))?|(?:subscription|tenant|project|client|hostedzone)_?id|resource_?group"
         r"|(?:^|_)(?:tenant|project|suborg|workgroup|vpc_network|vmware_datacenter|uuid|crn)(?:_name)?"
         r"|(?:user|project)_domain(?:_name)?)$"
@@ -24,25 +26,25 @@ KIND_BY_NAME = {
 DEVICE_NAMES = ("device", "dev", "what")
 
 # The value is matched by a lookahead, because it may contain further assignments.
-ASSIGNMENT = re.compile(
+ASSIGNMENT = compile_lazily(
     rb"""(?<![\w-])([\w-]{2,60}+)=(?=\\*"([^"\n]{1,500})|\\*'([^'\n]{1,500})|\[([^\n]{1,500}?)\](?!\S)|([^\s,"']{1,500}))"""
 )
-LONG_OPTION = re.compile(rb"""--([a-z][\w-]{1,60}+) ["']?([^\s"'-][^\s"']{0,500})""")
-NVPAIR = re.compile(rb"<nvpair\s[^<>]{1,2000}")
-NVPAIR_NAME, NVPAIR_VALUE = (re.compile(rb"""\s%s=\\*["']([^"'\\]+)""" % key) for key in (b"name", b"value"))
+LONG_OPTION = compile_lazily(rb"""--([a-z][\w-]{1,60}+) ["']?([^\s"'-][^\s"']{0,500})""")
+NVPAIR = compile_lazily(rb"<nvpair\s[^<>]{1,2000}")
+NVPAIR_NAME, NVPAIR_VALUE = (compile_lazily(rb"""\s%s=\\*["']([^"'\\]+)""" % key) for key in (b"name", b"value"))
 # In a logged change of the CIB only the id names the parameter; pcs and crmsh put the name at its end.
-CIB_CHANGE = re.compile(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500}?)(?=, @|$)", re.MULTILINE)
+CIB_CHANGE = compile_lazily(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500}?)(?=, @|$)", re.MULTILINE)
 # In the paths of Azure's and Google Cloud's resources, which their error messages quote.
-RESOURCE_GROUP = re.compile(rb"/resource[Gg]roups/([\w.-]{3,90})")
-PROJECT = re.compile(rb"projects/([a-z][a-z\d-]{5,29})/(?:zones|regions|global|locations)/")
+RESOURCE_GROUP = compile_lazily(rb"/resource[Gg]roups/([\w.-]{3,90})")
+PROJECT = compile_lazily(rb"projects/([a-z][a-z\d-]{5,29})/(?:zones|regions|global|locations)/")
 
-URL = re.compile(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
-REMOTE_SHARE = re.compile(r"(?:([\w.,:-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
-IPV6 = re.compile(r"(?<![\w.-])[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w.-])", re.IGNORECASE)
-NEXT_KEY = re.compile(r";(?: ?[A-Za-z][\w ]{0,40}=|(?i:initial|user|data|integrated|connect|connection|persist)$)")
+URL = compile_lazily(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
+REMOTE_SHARE = compile_lazily(r"(?:([\w.,:-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
+IPV6 = compile_lazily(r"(?<![\w.-])[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w.-])", re.IGNORECASE)
+NEXT_KEY = compile_lazily(r";(?: ?[A-Za-z][\w ]{0,40}=|(?i:initial|user|data|integrated|connect|connection|persist)$)")
 """In a connection string.  A value without quotes was cut at a blank, so a key of two words has only its first."""
-SEPARATORS = re.compile(r"[\s,;:=()\[\]]+")
-NAME = re.compile(r"(?!0x|[0-9a-f]{8,}$)\w[\w.@-]+\w", re.ASCII | re.IGNORECASE)
+SEPARATORS = compile_lazily(r"[\s,;:=()\[\]]+")
+NAME = compile_lazily(r"(?!0x|[0-9a-f]{8,}$)\w[\w.@-]+\w", re.ASCII | re.IGNORECASE)
 """Three characters or more, and no memory address such as the kernel logs behind `ip=` and `addr=`."""
 
 

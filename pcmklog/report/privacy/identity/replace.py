@@ -1,13 +1,13 @@
 """Many fixed texts replaced in one pass, whole words only."""
 
-import re
 from collections.abc import Callable, Mapping
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 
 WORD = frozenset(b"0123456789abcdefghijklmnopqrstuvwxyz") | frozenset(range(0x80, 0x100))
 FIRST_NON_ASCII, WIDE_BYTES = 0x80, 3
-WIDE = re.compile(rb"[\xe2-\xef][\x80-\xbf]{2}|\xe0[\xb8-\xbb][\x80-\xbf]")  # from U+2000 on; Thai and Lao
+WIDE = compile_lazily(rb"[\xe2-\xef][\x80-\xbf]{2}|\xe0[\xb8-\xbb][\x80-\xbf]")  # from U+2000 on; Thai and Lao
 Spelled = Callable[[bytes, bytes], bytes]
 
 

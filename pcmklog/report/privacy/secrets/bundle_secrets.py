@@ -10,6 +10,7 @@ from urllib.parse import quote
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.store import IS_BULK
@@ -45,8 +46,8 @@ group by c.source order by c.source
 """Those that may have a secret and wrapped lines."""
 SET_FLAGS = "update chunk set signs = (signs | $1) - if(place in (select unnest($2::bigint[])), 0, $1)"
 SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
-NUMERIC = re.compile(r"[\d.:/,_+-]+")
-GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
+NUMERIC = compile_lazily(r"[\d.:/,_+-]+")
+GENERATED = compile_lazily(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
 SHORTEST_PART = 4  # letters of a word in the vocabulary
 ONLY_LETTERS = bytes(byte if bytes([byte]).isalpha() else ord(" ") for byte in range(256))
 TALKING = ("rules", "parsers/messages", "incidents", "report", "state", "bundle", "cli")

@@ -1,17 +1,17 @@
 """Find any number of known secret values in texts, in any case."""
 
-import re
 from collections.abc import Collection, Iterator
 from typing import Self
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 
 STRONG = 8  # characters from which a value counts in the middle of a word too
 MANY = 20_000  # values from which on the long ones are looked up by a word, because an automaton takes 1 kB for each
 LONG = 16
-WORD = re.compile(r"[a-z0-9]{8,}")
+WORD = compile_lazily(r"[a-z0-9]{8,}")
 WINDOWS_1252 = bytes(range(0x80, 0x100)).decode("cp1252", "ignore")
-UNCASED = re.compile(f"[\ud800-\udfff\u0130{WINDOWS_1252}]")
+UNCASED = compile_lazily(f"[\ud800-\udfff\u0130{WINDOWS_1252}]")
 """Characters that are compared as one.  A redacted copy keeps a byte of Windows-1252 as a surrogate, whereas other
 output has its character.  The small form of U+0130 is longer than the capital."""
 

@@ -3,20 +3,20 @@
 All lines of snmpd and haproxy name a program that takes one, and each login has a session.
 """
 
-import re
 from collections.abc import Sequence
 from functools import cache
 
 import numpy as np
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES
 
 REWRITTEN = ("%", "\\", "`", patterns.HIDDEN, *encodings.GAPS, *encodings.MARKS)
 """A line with one of these is searched in other forms too, which may have words that it lacks."""
-NO_OPTION = re.compile(rb"(?<=[\w-])-")
+NO_OPTION = compile_lazily(rb"(?<=[\w-])-")
 """A hyphen within a word, as in a UUID."""
 BLANKS = bytes(byte for byte in range(128) if chr(byte).isspace()).replace(b"\n", b"")
 FOLDED = bytes.maketrans(BLANKS, b" " * len(BLANKS)).lower()

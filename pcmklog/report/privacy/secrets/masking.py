@@ -21,6 +21,7 @@ from operator import not_
 from typing import TYPE_CHECKING
 
 from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import BEFORE_USERS, ORDINARY_USER
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
 from pcmklog.report.code_blocks import LANGUAGE, OPENING_FENCE
@@ -41,10 +42,10 @@ __all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "masked"]
 MAX_LAYERS = 6  # of encodings within each other
 BATCH = 2000  # texts, which together fit into the processor's cache
 COVERED = "*" * len(HIDDEN)
-CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
-FENCE = re.compile(rf"(?m)\n?^`{{3,}}(?:{LANGUAGE})?$\n?")
-ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
-ORDINARY_LOGIN = re.compile(f"(?i:{'|'.join(BEFORE_USERS)}){ORDINARY_USER}")
+CONTINUED = compile_lazily(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
+FENCE = compile_lazily(rf"(?m)\n?^`{{3,}}(?:{LANGUAGE})?$\n?")
+ELEMENT_NAME = compile_lazily(r"""\sname=\\*["']([\w.-]+)""")
+ORDINARY_LOGIN = compile_lazily(f"(?i:{'|'.join(BEFORE_USERS)}){ORDINARY_USER}")
 RESOURCES = """
 select resource as name from service union select parent from service union select resource from outage
 union select device from fencing
@@ -231,8 +232,8 @@ def _find_words(low: str) -> list[int]:
 
 
 # Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
-NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>\n]*"')
-OPERATION_KEY = re.compile(rb" key=(?<=\d key=)(?=[\w.-]+_(?:monitor|start|stop|promote|demote|notify)_\d+ )")
+NAMES_ONLY = compile_lazily(r'op-secure-params=\\*"[^"<>\n]*"')
+OPERATION_KEY = compile_lazily(rb" key=(?<=\d key=)(?=[\w.-]+_(?:monitor|start|stop|promote|demote|notify)_\d+ )")
 """In the result of each operation: `call=12 key=vip_start_0 rc=0`."""
 ORDINARY = (
     b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_", b"rc-code=",

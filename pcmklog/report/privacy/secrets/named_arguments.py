@@ -6,6 +6,7 @@ uncertain: it does not make an ordinary word a secret in other lines.
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets.argument_roles import list_words
 from pcmklog.report.privacy.secrets.patterns import SecretPattern, is_prose_word, make_secret_pattern
 from pcmklog.state.config.secret_values import looks_generated
@@ -23,9 +24,9 @@ BEFORE_VALUE = rf"""["']?{ARGUMENT}["']?[ \t]+(?![-<>|&;#(\[$])"""
 SPELLED_KEYS = "unseal|licen[cs]e|recovery|encryption|api|access|secret|activation|registration|master"
 STORES = r"(?<![\w-])(?:put|set|setenv|add|store|write)[ \t]+"
 LOGGED = r"(?:COMMAND=|\) CMD \(|HISTORY: (?>(?:PID=\d+ UID=\d+ )?))"
-NO_VALUE = re.compile(r"(?i)\d{1,3}|[.~]{0,2}/.*|[\w./-]+\.[a-z]{2,5}|[\w.-]+=.*|.*[:,]")
+NO_VALUE = compile_lazily(r"(?i)\d{1,3}|[.~]{0,2}/.*|[\w./-]+\.[a-z]{2,5}|[\w.-]+=.*|.*[:,]")
 """A count, a path, a file or domain, the next parameter, or a part of a sentence."""
-MIXED = re.compile(r"(?=.*\d)(?=.*[A-Za-z])(?!v?\d+\.\d)\S{6,}")
+MIXED = compile_lazily(r"(?=.*\d)(?=.*[A-Za-z])(?!v?\d+\.\d)\S{6,}")
 
 
 def is_password_name(argument: str) -> bool:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Container, Iterator
 from functools import cache
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import mentions_secret
 
 WORDED_KEYS = (
@@ -19,10 +20,10 @@ WORDED_KEYS = (
 MIN_FIXED_WORDS = 5  # with four, "the password of root was WORD" could pass for a clause
 REACH = 400  # characters on each side of a word
 MARKS = ".,:;()"
-PLAIN_WORD = re.compile(r"[A-Za-z][a-z]*[.,:;)]{0,2}")
-CLAUSE_END = re.compile(r"[.,:;\]](?:\s|$)|[()\n]")
-SUBJECT = re.compile(r"(?<![^\s(])([\w.-]+)(?: is| was|:) \Z")
-QUOTATION_OR_NAME = re.compile(
+PLAIN_WORD = compile_lazily(r"[A-Za-z][a-z]*[.,:;)]{0,2}")
+CLAUSE_END = compile_lazily(r"[.,:;\]](?:\s|$)|[()\n]")
+SUBJECT = compile_lazily(r"(?<![^\s(])([\w.-]+)(?: is| was|:) \Z")
+QUOTATION_OR_NAME = compile_lazily(
     r'(?ms)^```.*?^```|"[^"\n]*"|`(?P<code>[^`\n]*)`|(?<![\w/.=@-])(?P<name>\w+(?:[.@-]\w+)*+)(?![=/])'
 )
 UNIT_ENDINGS = (".service", ".socket", ".timer", ".mount", ".target")

@@ -9,6 +9,7 @@ from functools import cache
 from string import ascii_letters, digits
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import (
     NAMES,
     WORDS,
@@ -65,29 +66,29 @@ PROSE = frozenset(
      "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was", "were", "will", "winbind", "with",
      "without", "wrong", "you", "your")
 )  # fmt: skip
-PLAIN_ARGUMENT = re.compile(
+PLAIN_ARGUMENT = compile_lazily(
     r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+"
     r"|(?:[\d.]{7,15}:)?\d{2,5}:\d{2,5}(?:/(?:tcp|udp))?",  # the ports of a container
     re.IGNORECASE,
 )
-VERSION = re.compile(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
-COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+|\*+@(?://)?[\w.-]+:\d{4,5}[:/][\w.-]+")
-ANY_TEXT = re.compile(r"[()]*(?:(?:\.|\\+[sSdw]|\[0-9\])\\?[*+][?()$]*)+")
+VERSION = compile_lazily(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
+COVERED_VALUE = compile_lazily(r"\**|[@\w.-]+[=:]\*+|\*+@(?://)?[\w.-]+:\d{4,5}[:/][\w.-]+")
+ANY_TEXT = compile_lazily(r"[()]*(?:(?:\.|\\+[sSdw]|\[0-9\])\\?[*+][?()$]*)+")
 """A regular expression that stands for any value, as in `^password=.*`."""
-NAME_END = re.compile(r"[\w.-]{0,60}\Z")
+NAME_END = compile_lazily(r"[\w.-]{0,60}\Z")
 NAME_CHARACTERS = f"{ascii_letters}{digits}_.-"
-IN_SUBSTITUTION = re.compile(r"""[\s'";]s([/|#,])""")
-ASSIGNMENT = re.compile(r"([\w.-]+)(?: ?[=:] ?| )(\S+)")
-FILE_NAME = re.compile(r"(?i)[_-](?:script|file)(?![\w-])")
+IN_SUBSTITUTION = compile_lazily(r"""[\s'";]s([/|#,])""")
+ASSIGNMENT = compile_lazily(r"([\w.-]+)(?: ?[=:] ?| )(\S+)")
+FILE_NAME = compile_lazily(r"(?i)[_-](?:script|file)(?![\w-])")
 """The end of a name whose value is a file, such as `passwd_script`."""
-PATH_AND_MOUNT_FLAGS = re.compile(
+PATH_AND_MOUNT_FLAGS = compile_lazily(
     r"(?P<path>[^,]+)(?:,(?:_netdev|defaults|r[ow]|hard|soft|seal|multiuser|mfsymlinks|x-systemd\.automount"
     r"|(?:no)?(?:auto|exec|suid|dev|user|atime|perm|serverino|brl)|nofail|relatime))+"
 )
 """The value of one option of a mount, and the options without a value that follow it."""
-RANDOM = re.compile(r"(?<![A-Za-z0-9])(?=[A-Za-z0-9]{10})(?=\d*[A-Za-z]+\d+[A-Za-z]|[A-Za-z0-9]{24})[A-Za-z0-9]+")
+RANDOM = compile_lazily(r"(?<![A-Za-z0-9])(?=[A-Za-z0-9]{10})(?=\d*[A-Za-z]+\d+[A-Za-z]|[A-Za-z0-9]{24})[A-Za-z0-9]+")
 """A word as generated keys have them, and names do not: long, with digits between its letters."""
-MIXED = re.compile(r"(?![A-Za-z]+\d*$)[^_./:-]+")
+MIXED = compile_lazily(r"(?![A-Za-z]+\d*$)[^_./:-]+")
 SHORTEST = 6  # letters of a password that is known by its look only
 
 
@@ -595,6 +596,6 @@ WAYS = (
 
 
 # <property name="passwd" value="x"/>; the elements and changes of a CIB are read by `parameters`.
-ELEMENT = re.compile(r"<[^<>]+")
+ELEMENT = compile_lazily(r"<[^<>]+")
 NAMED = rf"""(?i)\b(?:id|name)=\\*["'][^"']{{0,200}}?(?:{NAMES}|{WORDS})[^"']{{0,60}}["']"""
 BESIDE = make_secret_pattern("value=", r"\bvalue=")

@@ -29,8 +29,8 @@ from pcmklog.report.privacy.secrets.masking import extract_secrets
 from pcmklog.report.privacy.secrets.patterns import is_random
 from pcmklog.report.privacy.secrets.web import PARAMETER
 
-TELLS = re.compile(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")
-LOWER, UPPER = re.compile(rb"\s*<?\w*value[>:]|[^\n]*\bsent:", re.IGNORECASE), re.compile(rb"[+-]?[ \t\r]*\n")
+TELLS = compile_lazily(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")
+LOWER, UPPER = compile_lazily(rb"\s*<?\w*value[>:]|[^\n]*\bsent:", re.IGNORECASE), compile_lazily(rb"[+-]?[ \t\r]*\n")
 BEFORE_VALUE = tuple(map(compile_lazily, ("value[>:]", "sent:", r":[ \t]*[|>][+-]?[ \t\r]*\n")))
 """One is part of each match of `multiline.BELOW`; one by one they are found in a fraction of its time."""
 FIRST_ABOVE = len(SECRET_WORDS) - len(ABOVE_SECRETS)  # number of the first of those words

@@ -2,6 +2,7 @@
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets.patterns import (
     NO_QUOTES,
     OPERATION,
@@ -21,7 +22,7 @@ PARAMETER = (
 )
 """Parameters of a URL that grant access, under names that mean harmless things elsewhere."""
 PARAMETER_VALUE = r"""[^\s&"'<>#]+"""
-HARMLESS_PARAMETER = re.compile(rf"\d{{1,6}}|[a-z]{{1,6}}|{OPERATION}")
+HARMLESS_PARAMETER = compile_lazily(rf"\d{{1,6}}|[a-z]{{1,6}}|{OPERATION}")
 SCHEME = r"\b[a-z][a-z0-9+.-]{1,20}://"
 HEADER_VALUE = r"""(?:\\*["'])?\]?\s*(?::|=>)\s*\[?(?:\\*["'])?"""
 COOKIE = r"""[^\s=;"']+=(?:\\*"[^\s";]*"(?=[;\s"]|$)|[^\s;"'\\]*)"""

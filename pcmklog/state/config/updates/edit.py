@@ -1,15 +1,15 @@
 """One edit of the CIB, whichever source shows it."""
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 
 Element = tuple[str, Mapping[str, str]]
 
-SEGMENT = re.compile(r"/([\w-]+)(?:\[@(?:id|uname)='([^']*)'\])?")
+SEGMENT = compile_lazily(r"/([\w-]+)(?:\[@(?:id|uname)='([^']*)'\])?")
 """One step of a path: the tag, and the id if it has one."""
 
 

@@ -31,6 +31,7 @@ from itertools import islice
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDITS, Marker, find_offsets
 from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
 from pcmklog.model import Line
@@ -41,25 +42,25 @@ MARKS = ((NEW_EDITS, 3, b"Diff: +++ "), *(((mark,), 0, b"<cib ") for mark in OLD
 """What shows a change of the configuration in each form, the letters in which these differ, and what begins the new
 version before it."""
 MAX_CHANGE_BYTES = 1 << 16  # bytes within which the lines of a change stand
-FINISHED = re.compile(  # a fixed beginning is found faster than one of two
+FINISHED = compile_lazily(  # a fixed beginning is found faster than one of two
     rb"cib_(?:(?<=Completed cib_)\w+ operation|(?<=Operation complete: op cib_))[^\n]*"
 )
 MAX_FINISHED = 3  # updates whose end may be logged before that of this one
 MAX_DEPTH = 16  # of the elements inside an added one
 HINTS = (b" /cib", b"Diff: +", b"++ ", b"cib:diff", b" cib_")  # one of them is in each interesting line
-INTERESTING = re.compile(
+INTERESTING = compile_lazily(
     rb"Diff: \+\+\+ \d|[+-][+~ -]? +/cib|\+\+  +<|cib:diff:? ?[+-]"
     rb"|Completed cib_\w+ operation|Operation complete: op cib_"
 )
-VERSION = re.compile(r"Diff: \+\+\+ (\d+\.\d+\.\d+)")
-PATH = re.compile(r"(\+\+|--|\+~|\+ )\s*(/cib(?:/[\w-]+(?:\[@[\w-]+='[^']*'\])?)*):?\s*(.*)")
-CHILD = re.compile(r"\+\+\s+(<.*)")
-OLD = re.compile(r"cib:diff:? ?([+-])[+-]?\s*(<.*)")
-SET = re.compile(r"@([\w:.-]+)=(.*?)(?=, @[\w:.-]+=|$)")
-UNSET = re.compile(r"@([\w:.-]+)")
-TAG = re.compile(r"<(/?)([\w-]+)((?:\s+[\w:.-]+=\"[^\"]*\")*)\s*(/?)>?")
-ATTRIBUTE = re.compile(r"([\w:.-]+)=\"([^\"]*)\"")
-DONE = re.compile(
+VERSION = compile_lazily(r"Diff: \+\+\+ (\d+\.\d+\.\d+)")
+PATH = compile_lazily(r"(\+\+|--|\+~|\+ )\s*(/cib(?:/[\w-]+(?:\[@[\w-]+='[^']*'\])?)*):?\s*(.*)")
+CHILD = compile_lazily(r"\+\+\s+(<.*)")
+OLD = compile_lazily(r"cib:diff:? ?([+-])[+-]?\s*(<.*)")
+SET = compile_lazily(r"@([\w:.-]+)=(.*?)(?=, @[\w:.-]+=|$)")
+UNSET = compile_lazily(r"@([\w:.-]+)")
+TAG = compile_lazily(r"<(/?)([\w-]+)((?:\s+[\w:.-]+=\"[^\"]*\")*)\s*(/?)>?")
+ATTRIBUTE = compile_lazily(r"([\w:.-]+)=\"([^\"]*)\"")
+DONE = compile_lazily(
     r"(?:Completed|Operation complete: op) cib_\w+.*?origin=([^/,]*)/([^/,]+)/[^,]*, version=(\d+\.\d+\.\d+)\)"
 )
 MARKER = "__crm_diff_marker__"

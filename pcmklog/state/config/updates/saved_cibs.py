@@ -1,9 +1,9 @@
 """The configurations that a bundle has as a whole: inputs of the scheduler, cib.xml and its older generations."""
 
-import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.cib import tree
 from pcmklog.parsers.pasted.cib import CibText
@@ -21,7 +21,7 @@ from setting where file in ('cib.xml', 'scheduler input') and path in ('cib.admi
 group by source having epoch is not null order by source
 """,
 )
-EPOCH = re.compile(r' ((?:admin_)?epoch)="(\d{1,18})"')
+EPOCH = compile_lazily(r' ((?:admin_)?epoch)="(\d{1,18})"')
 Elements = dict[str, Element]
 Version = tuple[int, int]
 """admin_epoch and epoch."""

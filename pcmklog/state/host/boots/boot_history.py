@@ -4,11 +4,11 @@ The kernel, the journal, the syslog daemon and systemd each log a line for the s
 of the syslog daemon logs the same line, so these only count where something else shows that the node booted.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, group_rows
 from pcmklog.model import Event
@@ -20,7 +20,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, r
 from pcmklog.store import Store, once
 
 KERNEL, JOURNAL, SYSLOG, SYSTEMD = "kernel.booted", "journal.started", "syslog.started", "system.booted"
-BEFORE_KERNEL = re.compile(r"([^+()]{1,40}) \((?:firmware|loader)\)")
+BEFORE_KERNEL = compile_lazily(r"([^+()]{1,40}) \((?:firmware|loader)\)")
 SLACK_S = 3.0  # by which a line of a boot can be written before or after the time that systemd gives for the boot
 
 

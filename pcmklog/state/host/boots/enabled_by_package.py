@@ -1,14 +1,14 @@
 """Find the installation of a package that enabled a unit.  apt keeps the output of systemctl in `term.log`."""
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.collected.outputs import number_lines
 from pcmklog.store import Store
 
-TERMINAL_LOG = re.compile(r"(?:^|[/!])apt/term\.log$")
-LINK = re.compile(
+TERMINAL_LOG = compile_lazily(r"(?:^|[/!])apt/term\.log$")
+LINK = compile_lazily(
     r"(?P<verb>Created symlink|Removed) ['\"]?/etc/systemd/system/[^/]+\.wants/(?P<unit>[^\s'\"]+\.service)"
 )
 

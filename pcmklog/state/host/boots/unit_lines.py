@@ -5,13 +5,13 @@ unit's name or the unit's file runs it.  Otherwise the position of its lines dec
 directly precedes the end of its job, and its first message follows the beginning.
 """
 
-import re
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import floor, inf
 from operator import attrgetter
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.unit_jobs import UnitJob
@@ -24,8 +24,8 @@ NEAR_S = 30.0  # between the failure of a unit and the time of its finding
 EARLIER_S = 60.0  # before a start, in which other processes are seen
 AT_BEGINNING, BEFORE_END, DIRECTLY_BEFORE_END = 1, 2, 6  # points for the position of a message
 COMM_LENGTH = 15  # characters of a program's name that the kernel keeps
-OF_SYSTEM = re.compile(r"(?i)systemd.*|kernel|sudo|su|cron|crond|sshd.*|rsyslogd|dbus.*|ansible.*|\(.*\)")
-SHARED_PROGRAMS = re.compile(r"(?:ba|da)?sh|python[\d.]*|perl|env|ip|u?mount|sleep|root|logger")
+OF_SYSTEM = compile_lazily(r"(?i)systemd.*|kernel|sudo|su|cron|crond|sshd.*|rsyslogd|dbus.*|ansible.*|\(.*\)")
+SHARED_PROGRAMS = compile_lazily(r"(?:ba|da)?sh|python[\d.]*|perl|env|ip|u?mount|sleep|root|logger")
 """Programs that many units run, so that only the process id identifies the writer."""
 
 Process = tuple[str, int | None]

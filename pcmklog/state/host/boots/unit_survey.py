@@ -4,13 +4,13 @@ A site's own units have names that no table knows, so only these texts can show 
 """
 
 import posixpath
-import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import SHOWN_SETTING, split_shown_units
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -27,9 +27,9 @@ WINDOW_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
 EARLY_S = 3.0  # by which the first jobs of a boot may precede the line that shows the boot
 UNMOUNTED_S = 1.0  # from the end of a mount to that of the script that removed it
 NEAREST_PHASES = 2  # boots, and shutdowns, of the node itself
-ACTING = re.compile(r"Exec\w+|Where|Listen\w+|Environment")
+ACTING = compile_lazily(r"Exec\w+|Where|Listen\w+|Environment")
 """The settings of a unit file that say what the unit does.  Others say what it needs."""
-SETTING = re.compile(r"(?P<key>\w+) ?= ?(?P<value>\S.*)")
+SETTING = compile_lazily(r"(?P<key>\w+) ?= ?(?P<value>\S.*)")
 
 Origin = Literal["log", "file", "description"]
 UnitSetting = tuple[str, str, Line]

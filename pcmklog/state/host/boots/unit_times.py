@@ -6,6 +6,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
@@ -18,10 +19,12 @@ from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
 READY_S = 300.0  # after its start, in which a unit may still be getting ready
-READY = re.compile(r"(?i)\b(?:ready|listening|accepting|serving|online|operational|(?:is|are|now) (?:up|available))\b")
-NOT_READY = re.compile(rf"(?i){ERROR_WORDS}|\b(?:not|no longer|wait\w* for|until|before)\b")
-WORKING = re.compile(r"(?i)\b[a-z]{3,}ing\b")
-WORK_DONE = re.compile(r"(?i)\b(?:[a-z]{3,}ed|done|complete|written|up)\b")
+READY = compile_lazily(
+    r"(?i)\b(?:ready|listening|accepting|serving|online|operational|(?:is|are|now) (?:up|available))\b"
+)
+NOT_READY = compile_lazily(rf"(?i){ERROR_WORDS}|\b(?:not|no longer|wait\w* for|until|before)\b")
+WORKING = compile_lazily(r"(?i)\b[a-z]{3,}ing\b")
+WORK_DONE = compile_lazily(r"(?i)\b(?:[a-z]{3,}ed|done|complete|written|up)\b")
 
 
 class UnitTimes(NamedTuple):

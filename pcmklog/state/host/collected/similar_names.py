@@ -1,17 +1,17 @@
 """Search the bundle for a file or unit that a node lacks: on the other nodes, and under an almost identical name."""
 
 import posixpath
-import re
 from collections.abc import Iterable
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.collected.node_files import map_node_files
 from pcmklog.store import Store
 from pcmklog.words import count_common_start
 
 UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system")
-BACKUP_SUFFIX = re.compile(r"\.(?:bak|old|orig|new|off|disabled|rpmnew|rpmsave|dpkg-(?:old|new|dist))$")
-DIGITS = re.compile(r"\d+")
+BACKUP_SUFFIX = compile_lazily(r"\.(?:bak|old|orig|new|off|disabled|rpmnew|rpmsave|dpkg-(?:old|new|dist))$")
+DIGITS = compile_lazily(r"\d+")
 MIN_STEM_CHARS = 4  # shorter names differ in one letter by chance
 
 

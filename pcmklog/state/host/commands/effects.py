@@ -12,6 +12,7 @@ from itertools import dropwhile
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_record, read_records
 from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activity import Activity
@@ -28,10 +29,10 @@ ON_SHARED_FILES = (
 ON_MOUNTS = ("read-only", "writable", "noexec", "exec", "mounted", "unmounted", "shrunk", "enlarged")
 ON_PATHS = (*ON_SHARED_FILES, *ON_MOUNTS, "swept", "entered")
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
-REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
-VARIABLE = re.compile(r"\w+=")
-PIPED_REMOVAL = re.compile(r"(\bfind [^|;&]*)\| *xargs(?: -\S+)* (?:\S*/)?rm\b[^|;&]*")
-APPENDS = re.compile(r">>|\btee (?:-a|--append) ")
+REMOTE_PATH = compile_lazily(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
+VARIABLE = compile_lazily(r"\w+=")
+PIPED_REMOVAL = compile_lazily(r"(\bfind [^|;&]*)\| *xargs(?: -\S+)* (?:\S*/)?rm\b[^|;&]*")
+APPENDS = compile_lazily(r">>|\btee (?:-a|--append) ")
 MAX_DEPTH = 4  # of commands inside of commands
 MAX_COMMAND_CHARS = 2000
 

@@ -11,6 +11,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_records
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects
@@ -23,9 +24,9 @@ from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store, once
 from pcmklog.words import fill_placeholders
 
-FIREWALL_UNIT = re.compile(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")
-SETS_AT_BOOT = re.compile(r"systemctl (?:-\S+ )*(enable|disable|mask) ")
-SETS_ADDRESS = re.compile(r"ip (?:-\S+ )*a\w* (?:add|replace|del)")
+FIREWALL_UNIT = compile_lazily(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")
+SETS_AT_BOOT = compile_lazily(r"systemctl (?:-\S+ )*(enable|disable|mask) ")
+SETS_ADDRESS = compile_lazily(r"ip (?:-\S+ )*a\w* (?:add|replace|del)")
 MAX_COMMANDS = 500  # the latest before a boot
 
 

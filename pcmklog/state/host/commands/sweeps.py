@@ -1,13 +1,13 @@
 """Tell whether a command that deletes some of the files in a folder may have taken a certain one."""
 
 import posixpath
-import re
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change, is_within
 
-SOCKET = re.compile(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
+SOCKET = compile_lazily(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
 NAME_TESTS = ("-name", "-iname", "-path", "-ipath", "-wholename")
 EXCLUSIONS = ("-x", "-X", "--protect")
 

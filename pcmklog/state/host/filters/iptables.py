@@ -3,10 +3,10 @@
 Source: iptables(8) and iptables-extensions(8) 1.8.9.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.filters import rules
 from pcmklog.state.host.filters.rules import (
     ACCEPT,
@@ -56,7 +56,7 @@ PASSING_ON = (
     "SET",
 )
 """The targets after which a packet goes on to the next rule."""
-OPTION = re.compile(r"--?[A-Za-z46][\w-]*")
+OPTION = compile_lazily(r"--?[A-Za-z46][\w-]*")
 
 
 class _Option(NamedTuple):

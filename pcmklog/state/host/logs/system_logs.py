@@ -8,6 +8,7 @@ from functools import cached_property
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
@@ -31,7 +32,7 @@ ROUTINE = {
 }
 """The formats of detail logs, and what marks their routine lines."""
 AGENT_OUTPUT = (b" output [", b":stdout [", b":stderr [")
-LEADING_TIME = re.compile(rb"(?:[A-Z][a-z]{2} [ 0-3]\d |\d{4}-\d\d-\d\dT)\d\d:\d\d:\d\d(?:\.\d{1,6})?")
+LEADING_TIME = compile_lazily(rb"(?:[A-Z][a-z]{2} [ 0-3]\d |\d{4}-\d\d-\d\dT)\d\d:\d\d:\d\d(?:\.\d{1,6})?")
 CATALOG_MARKS = (b"--", "░░".encode())
 """Begin each line of the general explanation that `journalctl --catalog` prints below a message."""
 NO_RECORD = Record("", None, "", "")

@@ -4,16 +4,16 @@ A console is kept over many boots, and its lines count seconds since the boot.  
 that long after a boot.
 """
 
-import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.onset import Onset
 from pcmklog.store import Store
 
-UPTIME = re.compile(r"\[ *(\d{1,9}\.\d+)\]")
+UPTIME = compile_lazily(r"\[ *(\d{1,9}\.\d+)\]")
 LOGGING_S = 120.0  # from a boot until its first line gets a time
 DRIFT = 0.001  # of the kernel's counter, which no time server corrects
 

@@ -14,15 +14,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.logs.lines import read_line_at, read_lines
 from pcmklog.store import Store
 
-UPTIME = re.compile(r"^\[ *\d+\.\d+\] ?(?:\[ *[TC]\d+\] ?)?")
-PAGES = re.compile(r"(\d{1,15}) pages (RAM|reserved)$")
-ROW = re.compile(r"\[ *(pid|\d{1,9}) *\] +(.+)")
+UPTIME = compile_lazily(r"^\[ *\d+\.\d+\] ?(?:\[ *[TC]\d+\] ?)?")
+PAGES = compile_lazily(r"(\d{1,15}) pages (RAM|reserved)$")
+ROW = compile_lazily(r"\[ *(pid|\d{1,9}) *\] +(.+)")
 REPORT_S, SLACK_S = 30.0, 2.0  # that the kernel's report may take before the kill, and another log after it
 NAME_LENGTH = 15  # to which the kernel cuts the name of a program
 JOB_SHARE = 0.1  # of the memory, below which a job is too small to be blamed

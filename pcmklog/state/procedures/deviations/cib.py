@@ -1,8 +1,8 @@
 """Deviations that the CIB shows: what the work has lost, or has not adapted to a new member or name."""
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.config_files import list_nodes
@@ -14,7 +14,7 @@ from pcmklog.state.procedures.witnesses.corosync_files import map_last_files
 from pcmklog.words import list_first, listing
 
 MAX_NAMES = 4
-HOST = re.compile(r"[^\s,;]+")
+HOST = compile_lazily(r"[^\s,;]+")
 
 
 def find_lost_resources(inspection: Inspection) -> Iterator[Misstep]:

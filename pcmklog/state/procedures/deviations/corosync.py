@@ -1,9 +1,9 @@
 """Deviations in a change of Corosync's configuration: it reached only some nodes, or was not loaded."""
 
-import re
 from collections.abc import Collection, Iterator
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.membership.isolation import find_isolation
@@ -27,7 +27,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 from pcmklog.words import listing
 
-COROSYNC_LOG = re.compile(r"(?:corosync|syslog|messages|journal|daemon)[^/]*$")
+COROSYNC_LOG = compile_lazily(r"(?:corosync|syslog|messages|journal|daemon)[^/]*$")
 CONNECTING_S = 10.0  # from the start of corosync-qdevice to the end of its first attempt
 
 

@@ -5,11 +5,11 @@ A collected mount table shows the state of a node.  Without one, the messages of
 Source: resource-agents 4.16.0 heartbeat/Filesystem (Filesystem_status).
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.boots.unit_names import name_event_unit
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 MOUNTS = ("unit.mounted", "block.mounted")
 UNMOUNTS = ("unit.unmounted", "unit.deactivated", "block.unmounted")
 BOUND_BY_AGENTS = "/var/lib/nfs"  # ocf:heartbeat:nfsserver binds a directory of the shared file system there
-UUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
+UUID = compile_lazily(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
 SAME_MOUNT_S = 2.0  # between the messages of the kernel and systemd
 OPERATION_S = 60.0  # from the kernel's message to the result of the start that caused it
 

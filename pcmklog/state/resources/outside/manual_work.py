@@ -1,10 +1,10 @@
 """Find the logged commands that worked on the device or directory of a resource, and were not undone."""
 
 import posixpath
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.history.change import Change
@@ -22,9 +22,9 @@ UNPACKING = ("tar", "unzip", "cpio")  # they write to the working directory
 IMMEDIATE = ("mode", "opened", "owner", "created", "immutable", "mutable", "unmounted", "writable", "exec")
 """The effects that leave the data as it is, and nothing to wait for."""
 CONFIGURATION_SUFFIXES = (".conf", ".cnf", ".cfg", ".ini")  # a database may keep such files among its data
-LVM_TOOL = re.compile(r"(?:lv|vg)[a-z]+")
-MAPPED_VOLUME = re.compile(r"/dev/mapper/((?:[^-/]|--)+)-((?:[^-/]|--)+)")
-TAG_OPTION = re.compile(r"-[UL] *|--(?:uuid|label)[ =]")
+LVM_TOOL = compile_lazily(r"(?:lv|vg)[a-z]+")
+MAPPED_VOLUME = compile_lazily(r"/dev/mapper/((?:[^-/]|--)+)-((?:[^-/]|--)+)")
+TAG_OPTION = compile_lazily(r"-[UL] *|--(?:uuid|label)[ =]")
 
 
 class ManualWork(NamedTuple):

@@ -5,11 +5,11 @@ after any `pcmk_delay` (pacemaker 3.0.2: daemons/fenced/fenced_commands.c).  The
 `power_timeout` run inside that time (fence-agents: lib/fencing.py.py).
 """
 
-import re
 from collections.abc import Sequence
 from math import ceil
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.questions import SLACK_S, Case, Link, WhoSet
 from pcmklog.incidents.claims.base import cite
@@ -22,8 +22,8 @@ from pcmklog.state.placement.history import find_input, load_cib
 
 PROPERTY, POWER_TIMEOUT = "stonith-timeout", "power_timeout"
 DEFAULT_S, DEFAULT_POWER_S = 60.0, 20.0
-STATED = re.compile(r"did not complete within (?=\d)(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?)s)?")
-EXPIRED = re.compile(r"Timer expired|^Timed out$|did not complete within")
+STATED = compile_lazily(r"did not complete within (?=\d)(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?)s)?")
+EXPIRED = compile_lazily(r"Timer expired|^Timed out$|did not complete within")
 NOT_SWITCHED = "Timed out waiting to power"
 
 

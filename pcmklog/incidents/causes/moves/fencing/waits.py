@@ -1,9 +1,9 @@
 """Did the recovery wait for a fencing?  Then its failure is the cause, and the loss of the node only the trigger."""
 
-import re
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.judge import find_repair
@@ -24,7 +24,7 @@ from pcmklog.words import listing
 MIN_DELAY_S = 30.0  # a shorter one only made the outage worse
 CORRECTED = "device-corrected"
 DAY_S = 86400.0
-NO_AGENT = re.compile(r"No such agent$|^Agent \S+ not found")  # its other complaints are about metadata
+NO_AGENT = compile_lazily(r"No such agent$|^Agent \S+ not found")  # its other complaints are about metadata
 NO_DEVICE = "no-device"  # the variant of a failed fencing for which the fencer found no device
 
 

@@ -1,10 +1,10 @@
 """Had the token timeout been lowered?  Then that is the cause, and a short break or stall only the trigger."""
 
-import re
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
@@ -23,7 +23,7 @@ from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store
 
-TOKEN = re.compile(r"\btoken: *(\d{1,6})\b")
+TOKEN = compile_lazily(r"\btoken: *(\d{1,6})\b")
 RECENT_S = 86400.0  # an edit of this age is tied to the first loss after it
 
 

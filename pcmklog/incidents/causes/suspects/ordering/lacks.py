@@ -6,6 +6,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_record
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.failures.errors import is_unanswered
@@ -22,9 +23,9 @@ from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 
-HOST_PARAMETER = re.compile(r"(?i)host|server|addr|^ip$|portal|url")
-HOST_NAME = re.compile(r"[A-Za-z][\w-]*(?:\.[\w-]+)*")
-DOMAIN_NAME = re.compile(r"(?<![\w./@-])[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)+(?![\w/-])")
+HOST_PARAMETER = compile_lazily(r"(?i)host|server|addr|^ip$|portal|url")
+HOST_NAME = compile_lazily(r"[A-Za-z][\w-]*(?:\.[\w-]+)*")
+DOMAIN_NAME = compile_lazily(r"(?<![\w./@-])[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)+(?![\w/-])")
 CONFIGURED_PATHS = ("parameter", "data", "configured", "program")  # parts of a footprint
 QNETD_PORT = "5403"
 ENVIRONMENTS = ("/etc/default", "/etc/sysconfig")

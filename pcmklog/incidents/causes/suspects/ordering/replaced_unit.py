@@ -1,10 +1,10 @@
 """A local pacemaker.service hides the packaged one, and with it the dependency on Corosync (systemd.unit(5))."""
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
@@ -16,7 +16,7 @@ from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.peers.peer_files import read_etc_files
 
 UNIT = "/etc/systemd/system/pacemaker.service"
-DEPENDENCY = re.compile(r"(?:After|Requires|Wants|BindsTo) ?=.*\bcorosync\.service")
+DEPENDENCY = compile_lazily(r"(?:After|Requires|Wants|BindsTo) ?=.*\bcorosync\.service")
 
 
 def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:

@@ -11,21 +11,22 @@ from ipaddress import ip_address, ip_network
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.suspects.ordering.lacks import Lack, UsedThing, load_lacks
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.parsers.software.facts import list_port_units
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, UnitText
 
-STANDARD_PATH = re.compile(
+STANDARD_PATH = compile_lazily(
     r"/|/(?:etc|run|srv|mnt|opt|tmp|home|data|dev|var|usr)"
     r"|/var/(?:lib|log|run|tmp|spool|cache|opt|www)|/etc/(?:default|sysconfig|ssl(?:/\w+)?|pki|opt)|/usr/(?:local|share)"
     r"|/dev/(?:null|zero|shm|std\w+|u?random|mapper|disk(?:/by-\w+)?)|/(?:proc|sys)(?:/.*)?"
     r"|(?:/usr(?:/local)?)?/(?:s?bin|lib(?:64|exec)?)(?:/[^/]+)?|/usr/lib/ocf(?:/.*)?"
 )
 """Paths that every host has, so that two texts can share them by chance."""
-NETWORK = re.compile(r"(?<![\w.:/])[\da-fA-F.:]{3,45}/\d{1,3}\b")
-WAITER = re.compile(r"wait-(?:online|for)")  # such a unit names what it waits for, but does not provide it
+NETWORK = compile_lazily(r"(?<![\w.:/])[\da-fA-F.:]{3,45}/\d{1,3}\b")
+WAITER = compile_lazily(r"wait-(?:online|for)")  # such a unit names what it waits for, but does not provide it
 SMALLEST_PREFIX = 8  # a wider network contains almost any address
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
@@ -36,7 +37,9 @@ PARAMETERS: dict[DeviceValue, tuple[str, ...]] = {
 }
 """The names of the parameters, and their older ones (fence-agents: lib/fencing.py.py)."""
 NO_LOGIN, EITHER = "Unable to connect/login to fencing device", "device-refuses-or-unreachable"
-UNKNOWN = re.compile(r"(?i)not found|no such|unknown|invalid|(?:not|n.t) (?:exist|find|available)|\bno (?:plug|port)")
+UNKNOWN = compile_lazily(
+    r"(?i)not found|no such|unknown|invalid|(?:not|n.t) (?:exist|find|available)|\bno (?:plug|port)"
+)
 
 
 def list_attempts(store: Store, finding: Finding) -> list[Attempt]:

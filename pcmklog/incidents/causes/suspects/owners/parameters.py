@@ -1,10 +1,10 @@
 """Find the parameter of a failed resource whose value its error quotes."""
 
-import re
 from collections.abc import Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.questions import Case, WhoSet
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
@@ -23,8 +23,8 @@ from pcmklog.state.config.secret_values import has_secret
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Values
 
-USER = re.compile(r"(?i)user(?:_?name)?$|login$")
-PASSWORD = re.compile(r"(?i)pass(?:w(?:or)?d)?$")
+USER = compile_lazily(r"(?i)user(?:_?name)?$|login$")
+PASSWORD = compile_lazily(r"(?i)pass(?:w(?:or)?d)?$")
 
 
 def select_parameter(parameters: Values, named: Collection[str]) -> str | None:

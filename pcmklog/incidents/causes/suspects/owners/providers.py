@@ -1,11 +1,11 @@
 """Find the resource that provides the address or the path of an error, and where it was at that time."""
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.questions import SLACK_S, Case
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 ABSENT_PATH = ("missing file", "missing or unreadable", "permission", None)
 """The classes of errors that an empty mount point leads to."""
-LOCK_FILE = re.compile(r"(?i)\.(?:lock|lck|pid)$|/lock$")
+LOCK_FILE = compile_lazily(r"(?i)\.(?:lock|lck|pid)$|/lock$")
 SETTLED_S = 5.0  # a provider that ran so long before the line of an error may have been there in time
 
 
