@@ -5,7 +5,7 @@ import tomllib
 
 import pytest
 
-from pcmklog.common.table_forms import classify_user_file
+from pcmklog.common.user_files import classify_user_file
 from pcmklog.incidents.findings.baseline import Accepted, load_baseline
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError

@@ -4,15 +4,13 @@ Parsing them takes a fifth of a small analysis.  A wheel brings the parsed value
 of other or edited files are cached until the file changes: beside the bytecode, or in the user's cache folder where
 none is written.
 
-A table is checked against its form (`table_forms.py`) when it is parsed, so one with an unknown key is never cached.
-
 A cache file is `marshal` of `(key, values)`, followed by the CRC-32 of that.  A damaged one is made anew.
 """
 
 import marshal
 import os
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import lru_cache
 from hashlib import sha256
@@ -24,9 +22,6 @@ from threading import get_ident
 from typing import Any
 from zlib import crc32
 
-from pcmklog.common.table_keys import check_form
-
-ROOT_PACKAGE = "pcmklog"
 CHECKSUM_BYTES = 4
 PRECOMPILED = "precompiled.marshal"
 PORTABLE_MARSHAL = 4
@@ -150,17 +145,7 @@ def write_cached(cache: Path, key: Any, values: Any) -> None:
 def _parse_toml(file: Traversable) -> dict[str, Any]:
     import tomllib  # noqa: PLC0415 - not needed while the cache is valid
 
-    data = tomllib.loads(file.read_text("utf-8"))
-    check_table(str(file).removeprefix(f"{_find_folder(ROOT_PACKAGE)}/"), data)
-    return data
-
-
-def check_table(path: str, data: Mapping[str, Any]) -> None:
-    """Raise PcmklogError if the table with this path in the package has a key that its form does not know."""
-    from pcmklog.common.table_forms import FORMS, find_kind  # noqa: PLC0415 - not needed while the cache is valid
-
-    if kind := find_kind(path):
-        check_form(FORMS[kind], data, path)
+    return tomllib.loads(file.read_text("utf-8"))
 
 
 def _checksum(content: bytes) -> bytes:

@@ -1,4 +1,4 @@
-"""Every table of the package refuses a key that nothing reads, unless its form says that the keys are data."""
+"""No table of the package has a key that nothing reads, unless its form says that the keys are data."""
 
 # ruff: noqa: SLF001 - the loaders of several tables are private
 
@@ -11,14 +11,13 @@ from typing import NamedTuple
 import pytest
 
 from pcmklog.common import packaged
-from pcmklog.common.table_forms import FORMS, find_kind
-from pcmklog.common.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
+from pcmklog.common.table_keys import read_record
+from pcmklog.common.user_files import Keys, Names
 from pcmklog.incidents.causes import catalogue
 from pcmklog.incidents.causes.moves import releases
 from pcmklog.incidents.causes.suspects.ordering import lacks
 from pcmklog.incidents.comparisons.changes import subsystems
 from pcmklog.incidents.sequences import faults
-from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
@@ -31,6 +30,7 @@ from pcmklog.state.host.commands import options as command_options
 from pcmklog.state.procedures import model as procedures
 from pcmklog.state.reactions import matching
 from pcmklog.timeline.entry import load_kinds
+from tests.support.table_forms import FORMS, CheckedByLoader, check_form, check_table, find_kind
 
 PACKAGE = Path(packaged.__file__).parents[1]
 PATHS_BY_KIND = defaultdict(list)
@@ -103,8 +103,14 @@ def load_changed(monkeypatch):
 
 
 def test_each_table_has_a_form_and_each_form_has_a_table():
-    assert PATHS_BY_KIND.get(None) is None, "add these tables to pcmklog/common/table_forms.py"
+    assert PATHS_BY_KIND.get(None) is None, "add these tables to tests/support/table_forms.py"
     assert PATHS_BY_KIND.keys() == FORMS.keys()
+
+
+@pytest.mark.parametrize("kind", FORMS)
+def test_no_table_has_an_unknown_key(kind):
+    for path in PATHS_BY_KIND[kind]:
+        check_table(path, packaged.read_table(PACKAGE / path))
 
 
 @pytest.mark.parametrize("kind", FORMS)
@@ -112,7 +118,6 @@ def test_each_fixed_key_is_refused_if_it_is_misspelled(kind, load_changed):
     tried = set()
     for path in PATHS_BY_KIND[kind]:
         data = tomllib.loads((PACKAGE / path).read_text())
-        packaged.check_table(path, data)
         for form, table, place in walk(FORMS[kind], data):
             untried = [] if isinstance(form, Names) else [key for key in table if (form, key) not in tried]
             for key in untried:
@@ -122,43 +127,12 @@ def test_each_fixed_key_is_refused_if_it_is_misspelled(kind, load_changed):
                     if isinstance(form, CheckedByLoader):
                         load_changed(kind, path, changed)
                     else:
-                        packaged.check_table(path, changed)
+                        check_table(path, changed)
                 where, _, problem = str(refusal.value).rpartition(": ")
                 assert problem.startswith(f"`{key}q` is not a known key")
                 assert Path(path).name in where
                 assert all(str(step + 1 if isinstance(step, int) else step) in where for step in place)
     assert tried or (isinstance(FORMS[kind], Names) and FORMS[kind].other is None)
-
-
-@pytest.mark.parametrize(
-    ("path", "right", "wrong", "load"),
-    [
-        (
-            "state/recoveries.toml",
-            "\nsame =",
-            "\nsme =",
-            lambda: packaged.table("pcmklog.state", "recoveries.toml"),
-        ),
-        (
-            "parsers/messages/corosync.toml",
-            "\nsample ",
-            "\nsme ",
-            catalog._parse_packaged,
-        ),
-    ],
-)
-def test_a_file_is_checked_when_it_is_parsed(monkeypatch, path, right, wrong, load):
-    read_text, read_bytes = Path.read_text, Path.read_bytes
-    changed = (PACKAGE / path).read_text().replace(right, wrong, 1)
-    monkeypatch.setattr(
-        Path, "read_text", lambda file, *more: changed if file == PACKAGE / path else read_text(file, *more)
-    )
-    monkeypatch.setattr(
-        Path, "read_bytes", lambda file: changed.encode() if file == PACKAGE / path else read_bytes(file)
-    )
-    monkeypatch.setattr(packaged, "derive_cached", lambda _sources, _suffix, build: build())
-    with pytest.raises(PcmklogError, match=rf"^{path}, \[\[\w+\]\] \d+: `sme` "):
-        load()
 
 
 class Entry(NamedTuple):

@@ -35,8 +35,8 @@ from typing import Any, NoReturn
 
 from pcmklog.common.decoding import decode_part, read_text_file
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.packaged import USER_TOML, check_table, derive_cached
-from pcmklog.common.table_keys import read_user_file, warn_once
+from pcmklog.common.packaged import USER_TOML, derive_cached
+from pcmklog.common.table_keys import warn_once
 from pcmklog.model import PcmklogError
 
 KIND = compile_lazily(r"[a-z_]+\.[a-z_0-9]+")
@@ -312,29 +312,27 @@ def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterato
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
     if user:
         data = _select_user_messages(data, file)
-    else:
-        check_table(f"parsers/messages/{file.name}", data)
     yield from _parse_entries(data, file, ids, user=user)
 
 
 def _select_user_messages(data: dict[str, Any], file: Traversable) -> dict[str, Any]:
     """Return the usable part of a user's message file; `pcmklog.rules.engine.tables` reads the other kinds of files."""
-    from pcmklog.common.table_forms import MESSAGE_FILE, classify_user_file  # noqa: PLC0415 - only for users' files
+    from pcmklog.common import user_files  # noqa: PLC0415 - only for users' files
 
-    kind = classify_user_file(data)
+    kind = user_files.classify_user_file(data)
     if kind is None and (unknown := [key for key in data if key != "emitter"]):
         warn_once(
             f"The file {file} is of no known kind, so pcmklog ignores the whole file. It has the keys "
             f"{', '.join(f'`{key}`' for key in unknown)}. A service needs `agents`, `units` or `names`, a message file "
             "[[message]] tables, a rule table `code`, a known problem [problem], and a cause [cause.NAME]."
         )
-    if kind is not MESSAGE_FILE:
+    if kind is not user_files.MESSAGE_FILE:
         return {}
 
     def check(known: Mapping[str, Any]) -> list[Template]:
         return [*_parse_entries(known, file, count(), user=True)]
 
-    return read_user_file(kind.form, data, f"{kind.title} {file}", check) or {}
+    return user_files.read_user_file(kind.form, data, f"{kind.title} {file}", check) or {}
 
 
 def _parse_entries(data: Mapping[str, Any], file: Traversable, ids: Iterator[int], *, user: bool) -> Iterator[Template]:

@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.decoding import read_text_file
 from pcmklog.common.packaged import USER_TOML
-from pcmklog.common.table_keys import read_user_file
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, Finding, PcmklogError
 from pcmklog.parsers import daemons
 from pcmklog.parsers.user_patterns import forget_patterns
@@ -293,7 +292,7 @@ class _UserFiles(NamedTuple):
 
 def _read_user_files(folders: Sequence[Path], declared: Iterable[str]) -> _UserFiles:
     """Return the files without their unknown keys.  The catalogue reads message files, and reports those of no kind."""
-    from pcmklog.common import table_forms as forms  # noqa: PLC0415 - only for users' files
+    from pcmklog.common import user_files  # noqa: PLC0415 - only for users' files
 
     parsed, usable = [*_parse_user_files(folders)], _UserFiles([], [], [], [])
     codes = {*declared, *(str(data.get("code")) for _, data in parsed if "rule" in data)}
@@ -304,18 +303,18 @@ def _read_user_files(folders: Sequence[Path], declared: Iterable[str]) -> _UserF
     def check_user_table(data: Mapping[str, Any], path: Path) -> None:
         _require_declaration(_parse_user_table(data, path), path, codes)
 
-    readers: dict[forms.UserFile, tuple[Callable[..., object], list[tuple[Path, dict[str, Any]]]]] = {
-        forms.PROBLEM_FILE: (parse_problem, usable.problems),
-        forms.CAUSE_FILE: (parse_causes, usable.causes),
-        forms.SERVICE_FILE: (check_user_service, usable.services),
-        forms.TABLE_FILE: (check_user_table, usable.tables),
+    readers: dict[user_files.UserFile, tuple[Callable[..., object], list[tuple[Path, dict[str, Any]]]]] = {
+        user_files.PROBLEM_FILE: (parse_problem, usable.problems),
+        user_files.CAUSE_FILE: (parse_causes, usable.causes),
+        user_files.SERVICE_FILE: (check_user_service, usable.services),
+        user_files.TABLE_FILE: (check_user_table, usable.tables),
     }
     for path, data in parsed:
-        kind = forms.classify_user_file(data)
+        kind = user_files.classify_user_file(data)
         if kind is None or kind not in readers:
             continue
         check, of_kind = readers[kind]
-        if known := read_user_file(kind.form, data, f"{kind.title} {path}", partial(check, path=path)):
+        if known := user_files.read_user_file(kind.form, data, f"{kind.title} {path}", partial(check, path=path)):
             of_kind.append((path, known))
     return usable
 

@@ -1,113 +1,34 @@
-"""The keys of every kind of TOML table.  The comment at the top of a table explains what its keys mean.
+"""The keys of every kind of TOML table in the package.  The comment at the top of a table explains its keys.
 
-`packaged` checks a table against its form when it parses the file, and not when it reads the cache.  A usual run
-therefore does not import this module.  The forms of users' files are those of the package's files of the same kind.
+`tests/common/test_table_keys.py` checks each table against its form.  The forms of the kinds that users write too are
+in `pcmklog/common/user_files.py`, because pcmklog checks users' files when it reads them.
 """
 
-from collections.abc import Mapping
 from fnmatch import fnmatchcase
-from typing import NamedTuple
 
-from pcmklog.common.table_keys import CheckedByLoader, Form, Keys, Names
+from pcmklog.common.user_files import (
+    KNOWN_PROBLEM,
+    MESSAGES,
+    REASON_KEYS,
+    RULE_TABLE,
+    WORDS,
+    Form,
+    Keys,
+    Names,
+    make_service_form,
+    select_known,
+)
+from pcmklog.model import PcmklogError
 
-WORDS = Names()
-"""A map of words to texts, numbers or lists."""
+
+class CheckedByLoader(Form):
+    """A table with fixed keys that its loader checks, with `read_record` or `rules.engine.strict_toml`."""
+
+    def __init__(self, **inner: Form) -> None:
+        self.inner = inner
+
+
 RECORD = CheckedByLoader()
-
-# ---------------------------------------------------------------------- kinds that users write too
-
-MESSAGES = Keys(
-    "emitter", message=Keys("kind template also emitter level versions sample detail from function anywhere")
-)
-
-_LINE = (
-    "kinds text emitter level title subject priority scope severity why advice extra variant operation daemon "
-    "node_field witness peer_only transient min_burst superseded_by fallback says_why"
-)
-RULE_TABLE = Keys(
-    "code",
-    rule=Keys("name severity summary what why advice"),
-    impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
-    line=Keys(_LINE, variant_by_text=WORDS, ignore_near=WORDS, info_near=WORDS),
-    status=Keys("subject state title severity why advice variant name_is unnamed without_logs superseded_by"),
-    variant=Names(Keys("why advice")),
-    stack=Keys(**dict.fromkeys(("heartbeat", "proxmox", "rgmanager"), Keys("why advice"))),
-    chart=Keys("row label lasts is_reset variant"),
-    statement=Keys("variant role kinds text because"),
-    lesson=Keys(
-        "variant prevent repair impact risk phrase silent in_cause blind "
-        "event cause because mechanism explanation possible proof also daemon operation source",
-        needs=Keys("pacemaker corosync stack init"),
-    ),
-)
-
-_CONDITION = Keys("text program agent setting value")
-KNOWN_PROBLEM = Keys(
-    problem=Keys("kind title what remedy check command on sources packages rank is_stated refuted_by"),
-    releases=Keys("product since fixed only_if_known agent"),
-    symptom=Keys("text program harmless_if"),
-    requires=_CONDITION,
-    confirm=_CONDITION,
-    rule_out=_CONDITION,
-    samples=Keys("match no_match"),
-)
-
-USER_CAUSES = Keys(
-    cause=Names(Keys("text because step test prevent check sample pattern error reasons harms of_failed"))
-)
-
-_REASON = "name pattern unless means parameter cause fix prevent is_likely sample also"
-
-
-def _make_service_form(reason: Form) -> Keys:
-    return Keys(
-        "usual_accounts "
-        "agents names tools units configuration login_rules folders logs attributes optional service provider binary "
-        "test parameter monitor_harm full_disk source is_infrastructure is_in_kernel needs_monitor provides log_path "
-        "default_data without_effect",
-        account=Keys("parameter default"),
-        settings=Keys("file folder"),
-        measures=Keys("parameter default"),
-        fencing=Keys("kind does"),
-        wordings=Keys(
-            "added found_at_stop last_work log_header no_device no_type not_activated not_released io_failed"
-            " ready stopping"
-        ),
-        replication=Keys(
-            "ports by_hand caveat reporter stops_to_demote "
-            "check roles backup former_primary last_primary promote adopt",
-            sign=Keys("shows lines attribute value"),
-        ),
-        ports=WORDS,
-        standby=WORDS,
-        arguments=WORDS,
-        reason=reason,
-    )
-
-
-class UserFile(NamedTuple):
-    """A kind of file in a user's directory of rules.  A file of that kind has at least one of the keys in `markers`."""
-
-    title: str
-    form: Keys
-    markers: tuple[str, ...]
-
-
-MESSAGE_FILE = UserFile("The message file", MESSAGES, ("message",))
-PROBLEM_FILE = UserFile("The known problem", KNOWN_PROBLEM, ("problem",))
-SERVICE_FILE = UserFile("The service file", _make_service_form(Keys(_REASON)), ("agents", "units", "names"))
-TABLE_FILE = UserFile("The rule table", RULE_TABLE, ("code", "rule", "line", "status", "impact"))
-CAUSE_FILE = UserFile("The file of causes", USER_CAUSES, ("cause",))
-
-
-def classify_user_file(data: Mapping[str, object]) -> UserFile | None:
-    """Return the kind of a user's file; if it has the markers of several kinds, the one that knows most of its keys."""
-    kinds = (MESSAGE_FILE, PROBLEM_FILE, SERVICE_FILE, TABLE_FILE, CAUSE_FILE)
-    marked = [kind for kind in kinds if data.keys() & kind.markers]
-    return max(marked, key=lambda kind: len(data.keys() & kind.form.known), default=None)
-
-
-# ---------------------------------------------------------------------- the package
 
 _WHEN = Keys(
     "stack sysv_stack manager init shell packaging time guest companions property_names fence_agent denied_path "
@@ -189,9 +110,9 @@ FORMS: dict[str, Form] = {
         timeouts=WORDS,
         parameters=Names(Keys("required type default deprecated obsoletes values")),
     ),
-    "parsers/software/general.toml": Keys(reason=Keys(_REASON)),
+    "parsers/software/general.toml": Keys(reason=Keys(REASON_KEYS)),
     "parsers/software/log_names.toml": Keys("script", tools=Keys("agents fence_agents stonith_plugins")),
-    "parsers/software/services/*": _make_service_form(Keys(f"{_REASON} anywhere fix_path is_aftermath")),
+    "parsers/software/services/*": make_service_form(Keys(f"{REASON_KEYS} anywhere fix_path is_aftermath")),
     "parsers/status/answers.toml": Keys(
         answer=Keys("tool from texts command", fact=Keys("subject name state action reason")),
         harmless=Keys("from texts"),
@@ -363,3 +284,17 @@ FORMS: dict[str, Form] = {
 def find_kind(path: str) -> str | None:
     """Return the pattern in `FORMS` for the path of a file in the package, or None if there is none."""
     return next((pattern for pattern in FORMS if fnmatchcase(path, pattern)), None)
+
+
+def check_form(form, data, file):
+    """Raise PcmklogError for the first unknown key in a table."""
+
+    def refuse(unknown):
+        raise PcmklogError(unknown.describe())
+
+    select_known(form, data, file, (), refuse)
+
+
+def check_table(path, data):
+    """Raise PcmklogError if the table with this path in the package has a key that its form does not know."""
+    check_form(FORMS[find_kind(path)], data, path)
