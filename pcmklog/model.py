@@ -228,6 +228,14 @@ class Link(NamedTuple):
     by: str
 
 
+class EntryName(NamedTuple):
+    """What identifies an entry of the timeline: its kind, its node and its time."""
+
+    kind: str
+    node: str | None
+    ts: float
+
+
 class Goal(NamedTuple):
     """What a step leaves to the runbook of this `name`; the `values` are for the placeholders of one `form` of that."""
 
@@ -342,6 +350,7 @@ class Finding:
     spared: tuple[str, ...] = ()  # resources that it is known not to have reached; it causes no failure of theirs
     is_of_line: bool = False  # an entry of a table made it from one log line or status line; set by the engine
     unmet_needs: tuple[str, ...] = ()  # the conditions of its rule's lessons that its nodes fail; set by the engine
+    entry: EntryName | None = None  # the entry of the timeline, if the finding reports an event
 
     @property
     def is_only_quoted(self) -> bool:

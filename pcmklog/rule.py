@@ -6,7 +6,7 @@
 The docstring of the module says what the rule finds, why it matters and what to do, under the headings
 `## What it finds`, `## Why it matters` and `## What to do`; reports take explanation and advice from it.
 Commands in the advice are references to one table, see `rules/advice/render.py`.
-A TOML file beside the module has the rest: line and status entries, the impact, and advice for other stacks.
+A TOML file beside the module has the rest: event, line and status entries, the impact, and advice for other stacks.
 With a `[rule]` section it is a rule by itself.
 `docs/contribute/writing-rules.md` describes both.
 """
@@ -33,12 +33,14 @@ from pcmklog.rules.advice.plan import plan_options
 from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
+from pcmklog.rules.engine.events import match_patterns
 from pcmklog.rules.engine.general_advice import load_general_advice
 from pcmklog.rules.engine.limit import limit_findings
 from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
 from pcmklog.rules.engine.titles import complete_title
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.store import Store
+from pcmklog.timeline.build import read_timeline
 
 Find = Callable[[Store], Iterator[Finding]]
 SECTION = compile_lazily(r"^## (.+?)\n", re.MULTILINE)
@@ -100,7 +102,7 @@ class Rule:
 
     @property
     def table(self) -> RuleTable:
-        """The line and status entries, the impact and the further advice of the rule."""
+        """The event, line and status entries, the impact and the further advice of the rule."""
         return find_table(self.code)
 
     @property
@@ -133,6 +135,10 @@ class Rule:
     def findings(self, store: Store) -> Iterator[Finding]:
         """The findings with code, name, default severity, explanation and advice filled in."""
         every = [*map(self.check_fields, self.find(store))]
+        if self.table.events:
+            reported = {found.entry for found in every}
+            matches = match_patterns(self.table.events, read_timeline(store))
+            every += [found for found in matches if found.entry not in reported]
         proofs = EvidenceEvents(store, every)
         yield from (self.complete(store, found, proofs) for found in every)
 

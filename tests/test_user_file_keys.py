@@ -174,7 +174,9 @@ def list_form_keys(form):
             "table",
             (
                 "[[status]]\nsubject = 'node'\nstate = 'x'\ntitle = 'x'\n"
-                "[[statement]]\nrole = 'cause'\ntext = 'x'\n[[lesson]]\n[[chart]]\nrow = 'corosync'"
+                "[[statement]]\nrole = 'cause'\ntext = 'x'\n[[lesson]]\n[[chart]]\nrow = 'corosync'\n"
+                "[[event]]\nkinds = ['fenced']\ntitle = 'x'\nfold_within = 5\n"
+                "preceded_by = [{ kinds = ['node-lost'], within = 5 }]"
             ),
             {"heartbeat", "proxmox", "rgmanager"},
         ),

@@ -55,10 +55,19 @@ _LINE = (
     "kinds text emitter level title subject priority scope severity why advice extra variant operation daemon "
     "node_field witness peer_only transient min_burst superseded_by fallback says_why"
 )
+_NEIGHBOUR = Keys("kinds on within", details=WORDS)
 RULE_TABLE = Keys(
     "code",
     rule=Keys("name severity summary what why advice"),
     impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
+    event=Keys(
+        "kinds title with_routine fold_within severity variant extra",
+        details=WORDS,
+        preceded_by=_NEIGHBOUR,
+        followed_by=_NEIGHBOUR,
+        unless_preceded_by=_NEIGHBOUR,
+        unless_followed_by=_NEIGHBOUR,
+    ),
     line=Keys(_LINE, variant_by_text=WORDS, ignore_near=WORDS, info_near=WORDS),
     status=Keys("subject state title severity why advice variant name_is unnamed without_logs superseded_by"),
     variant=Names(Keys("why advice")),
@@ -128,7 +137,7 @@ class UserFile(NamedTuple):
 MESSAGE_FILE = UserFile("The message file", MESSAGES, ("message",))
 PROBLEM_FILE = UserFile("The known problem", KNOWN_PROBLEM, ("problem",))
 SERVICE_FILE = UserFile("The service file", make_service_form(Keys(REASON_KEYS)), ("agents", "units", "names"))
-TABLE_FILE = UserFile("The rule table", RULE_TABLE, ("code", "rule", "line", "status", "impact"))
+TABLE_FILE = UserFile("The rule table", RULE_TABLE, ("code", "rule", "event", "line", "status", "impact"))
 CAUSE_FILE = UserFile("The file of causes", USER_CAUSES, ("cause",))
 
 

@@ -29,6 +29,7 @@ create table finding (
   names_end boolean,      -- the time in the title is `until`
   is_of_line boolean,     -- an entry of a table made it from one log line or status line
   unmet_needs varchar[],  -- the conditions of the rule's lessons that its nodes fail
+  entry varchar,          -- JSON: the kind, node and time of its entry in the timeline, if it reports an event
   steps varchar           -- JSON: the advice, each step as the list of the fields of `AdviceStep`
 )
 """
@@ -99,6 +100,7 @@ def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidenc
         "ts": finding.at,
         "evidence": json.dumps(finding.evidence),
         "extra": json.dumps(dict(finding.extra)),
+        "entry": json.dumps(finding.entry) if finding.entry else None,
         "steps": json.dumps(finding.steps),
         "file": proof.file if proof else None,
         "line": proof.line if proof else None,

@@ -74,6 +74,13 @@ class Entry(NamedTuple):
         return self._replace(support=(*self.support, *(proof for proof in proofs if proof is not None)))
 
     @property
+    def affected_nodes(self) -> tuple[str, ...]:
+        """The nodes to which the event happened.  Several nodes can share one entry, such as a loss of quorum."""
+        if load_kinds()[self.kind].is_shared:
+            return self.details.nodes
+        return (self.node,) if self.node else ()
+
+    @property
     def is_fencing(self) -> bool:
         """Whether it shows that its node was fenced.  If two nodes fence each other, they may log no result."""
         return self.kind in ("fenced", "fencing-confirmed") or (self.kind == "host-down" and bool(self.details.peer))
@@ -87,6 +94,7 @@ class Kind(NamedTuple):
     milestone: Literal["", "down", "up", "fenced"] = ""
     is_fault: bool = False
     is_inferred: bool = False
+    is_shared: bool = False
 
 
 @cache

@@ -6,7 +6,7 @@ from hashlib import sha256
 from pcmklog.common.spans import split_runs
 from pcmklog.incidents.findings.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
-from pcmklog.model import Evidence, Finding, Line, Section
+from pcmklog.model import EntryName, Evidence, Finding, Line, Section
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
@@ -78,7 +78,12 @@ def _finding(finding: Finding, evidence: list[Section], face: str | None) -> Sec
         "variant": finding.variant or None,
         "quote": finding.quote or None,
         "omits_node": finding.omits_node,
+        "timeline_entry": _name_entry(finding.entry) if finding.entry else None,
     }
+
+
+def _name_entry(entry: EntryName) -> Section:
+    return {"kind": entry.kind, "node": entry.node, "at": format_iso(entry.ts)}
 
 
 def _key(finding: Finding, evidence: Sequence[Section]) -> str:

@@ -4,7 +4,7 @@ import json
 from dataclasses import fields, replace
 from typing import Any
 
-from pcmklog.model import AdviceStep, Finding, Goal, Line, Link
+from pcmklog.model import AdviceStep, EntryName, Finding, Goal, Line, Link
 from pcmklog.store import Row, Store
 
 FINDINGS, INCIDENTS = "findings", "incidents"
@@ -43,5 +43,6 @@ def _load_finding(row: Row) -> Finding:
         evidence=tuple(Line(*proof) if isinstance(proof, list) else proof for proof in json.loads(row.evidence)),
         extra=json.loads(row.extra),
         steps=tuple(map(_load_step, json.loads(getattr(row, "steps", "[]")))),
+        entry=EntryName(*json.loads(row.entry)) if getattr(row, "entry", None) else None,
         link=Link(row.link_basis, row.link_by) if getattr(row, "link_basis", None) else None,
     )

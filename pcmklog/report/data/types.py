@@ -27,6 +27,14 @@ class CauseLink(TypedDict):
     by: str
 
 
+class EntryNameRow(TypedDict):
+    """The entry of the timeline that shows the event of a finding."""
+
+    kind: str
+    node: str | None
+    at: str
+
+
 class FindingRow(TypedDict):
     """A fault that a rule found.  `id` is its number in this report; `key` is stable for the same bundle."""
 
@@ -57,6 +65,7 @@ class FindingRow(TypedDict):
     variant: str | None
     quote: str | None  # the part of the title that a log or an agent said
     omits_node: bool  # the title names none of its nodes
+    timeline_entry: NotRequired[EntryNameRow | None]  # older reports lack the key
 
 
 class OutagePart(TypedDict):

@@ -9,9 +9,12 @@ SCOPES = {"any": "any log", "paste": "pasted text", "excerpt": "an excerpt", "un
 
 
 def describe_detectors(find: object, detect_status: object, table: RuleTable) -> Iterator[str]:
-    """Yield one line of Markdown for each detector: the rule's function, status output, and single lines."""
+    """Yield one line of Markdown for each detector: the rule's function, the timeline, status output and lines."""
     if table.declaration is None:
         yield f"- In logs and configuration: {_first_paragraph(find) or 'see above.'}"
+    for event in table.events:
+        kinds = ", ".join(f"`{kind}`" for kind in event.selector.kinds)
+        yield f"- In the timeline ({kinds}): {event.title}"
     if detect_status is not None:
         yield f"- In status output: {_first_paragraph(detect_status) or 'see above.'}"
     for status in table.statuses:

@@ -15,6 +15,7 @@ from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, Finding, PcmklogError
 from pcmklog.parsers import daemons
 from pcmklog.parsers.user_patterns import forget_patterns
 from pcmklog.rules import NO_FAMILIES
+from pcmklog.rules.engine.event_patterns import TimelinePattern, read_event_pattern
 from pcmklog.rules.engine.needs import Need, read_needs
 from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
@@ -197,6 +198,7 @@ class RuleTable:
     lessons: tuple[Lesson, ...] = ()
     declaration: Declaration | None = None
     chart: tuple[ChartEntry, ...] = ()
+    events: tuple[TimelinePattern, ...] = ()
 
     def list_unmet_needs(self, satisfies: Callable[[Mapping[str, Any]], bool | None]) -> tuple[str, ...]:
         """Return the names of the lessons' conditions that are known to be false in an environment."""
@@ -215,6 +217,7 @@ class RuleTable:
             statements=(*other.statements, *self.statements),
             lessons=(*other.lessons, *self.lessons),
             chart=(*other.chart, *self.chart),
+            events=(*other.events, *self.events),
             declaration=self.declaration or other.declaration,
         )
 
@@ -350,6 +353,7 @@ def parse_table(data: Mapping[str, Any], where: str, *, thorough: bool) -> RuleT
             tuple(_read_lesson(entry) for entry in table.entries("lesson")),
             declaration,
             tuple(_read_chart_entry(entry) for entry in table.entries("chart")),
+            tuple(read_event_pattern(entry) for entry in table.entries("event")),
         )
 
 
@@ -369,8 +373,8 @@ def _read_declaration(table: Section) -> Declaration | None:
     with read_section(data, f"{table.where}, [rule]") as section:
         section.require(*Declaration._fields)
         section.choice("severity", SEVERITIES)
-        if not (table.data.get("line") or table.data.get("status")):
-            raise section.error("a rule without a module needs a [[line]] or [[status]] entry")
+        if not any(table.data.get(key) for key in ("event", "line", "status")):
+            raise section.error("a rule without a module needs an [[event]], [[line]] or [[status]] entry")
         return Declaration(*(section.get(key, "").strip() for key in Declaration._fields))
 
 

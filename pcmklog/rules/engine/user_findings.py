@@ -6,7 +6,7 @@ from functools import partial
 from operator import index
 from typing import Any
 
-from pcmklog.model import SEVERITIES, Finding, Line, Link, PcmklogError
+from pcmklog.model import SEVERITIES, EntryName, Finding, Line, Link, PcmklogError
 
 MIN_TIME, MAX_TIME = -1e10, 1e11  # the years 1653 and 5138; a time in milliseconds is later
 MAX_PID = 2**31 - 1
@@ -65,6 +65,11 @@ def _convert_severity(severity: str) -> str:
     return severity
 
 
+def _convert_entry(entry: object) -> EntryName:
+    kind, node, ts = _require(EntryName, entry)
+    return EntryName(_require(str, kind), None if node is None else _require(str, node), _convert_number(ts))
+
+
 def _convert_extra(extra: Mapping[object, object]) -> dict[str, str]:
     return {_require(str, name): str(value) for name, value in dict(extra).items() if value is not None}
 
@@ -82,6 +87,7 @@ FIELDS: tuple[tuple[tuple[str, ...], Callable[[Any], object], str], ...] = (
     (("other_pids",), partial(_convert_each, _convert_pid), "a tuple of process ids"),
     (("extra",), _convert_extra, "a mapping of names to values"),
     (("names_end",), bool, "True or False"),
+    (("entry",), _convert_entry, "the result of `name_entry`"),
     (("link",), partial(_require, Link), "left to the engine"),
 )
 """The fields that the engine does not overwrite, what converts each, and what a user is told if that fails."""

@@ -143,7 +143,7 @@ def test_a_table_alone_has_a_manual_page(tmp_path):
         ([WHOLE_RULE, WHOLE_RULE], "ZZZ001 is declared already"),
         ([WHOLE_RULE.replace('"error"', '"bad"')], r"\[rule\]: `severity` must be one of"),
         ([WHOLE_RULE.replace("why =", "# why =")], r"\[rule\]: `why` is missing"),
-        ([WHOLE_RULE.partition("[[line]]")[0]], r"needs a \[\[line\]\] or \[\[status\]\] entry"),
+        ([WHOLE_RULE.partition("[[line]]")[0]], r"needs an \[\[event\]\], \[\[line\]\] or \[\[status\]\] entry"),
     ],
 )
 def test_a_wrong_declaration_is_refused_in_one_sentence(tmp_path, tables, problem):

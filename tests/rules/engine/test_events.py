@@ -1,0 +1,106 @@
+"""The `[[event]]` entries of a rule's table select entries of the timeline."""
+
+import tomllib
+
+import pytest
+
+from pcmklog.model import EntryName, PcmklogError
+from pcmklog.rules.engine.events import match_patterns
+from pcmklog.rules.engine.tables import parse_table
+from pcmklog.timeline.entry import Details, Entry
+
+LOST = 'kinds = ["node-lost"]\ntitle = "{node} was lost"\n'
+KILLED = 'kinds = ["daemon-killed"]\ntitle = "{program} was killed[ by signal {signal}|, somehow][ ({times})]"\n'
+
+
+def read_patterns(*entries):
+    text = 'code = "ZZZ001"\n' + "".join(f"[[event]]\n{entry}\n" for entry in entries)
+    return parse_table(tomllib.loads(text), "site.toml", thorough=True).events
+
+
+def make_entry(ts, kind, node, *, is_routine=False, **details):
+    return Entry(float(ts), kind, node, (int(ts),), Details(**details), is_routine)
+
+
+def match(timeline, *entries):
+    return [*match_patterns(read_patterns(*entries), timeline)]
+
+
+def test_a_finding_names_its_entry_and_takes_its_subject():
+    (found,) = match([make_entry(5, "daemon-killed", "ash", program="crmd", pid=7, signal=9)], KILLED)
+    assert (found.title, found.entry) == ("crmd was killed by signal 9.", EntryName("daemon-killed", "ash", 5.0))
+    assert (found.node, found.at, found.evidence, found.daemon, found.pid) == ("ash", 5.0, (5,), "crmd", 7)
+
+
+def test_a_value_is_never_read_as_a_template():
+    (found,) = match([make_entry(5, "daemon-killed", "ash", program="[{pid}|x]")], KILLED)
+    assert found.title == "[{pid}|x] was killed, somehow."
+
+
+def test_the_first_pattern_whose_details_match_takes_the_entry():
+    timeline = [make_entry(ts, "daemon-killed", "ash", program="crmd", signal=ts) for ts in (9, 11)]
+    found = match(timeline, f'{KILLED}details = {{ signal = "^11$" }}\nvariant = "crash"', KILLED)
+    assert [(finding.at, finding.variant) for finding in found] == [(11, "crash"), (9, "")]
+
+
+def test_routine_entries_count_only_on_request():
+    timeline = [make_entry(5, "node-lost", "ash", is_routine=True)]
+    assert (len(match(timeline, LOST)), len(match(timeline, f"{LOST}with_routine = true"))) == (0, 1)
+
+
+def test_repeats_within_the_window_are_one_finding():
+    timeline = [make_entry(ts, "daemon-killed", "ash", program="crmd", pid=ts, signal=9) for ts in (1, 50, 100, 300)]
+    found = match(timeline, f"{KILLED}fold_within = 'burst_gap'")
+    assert [(finding.at, finding.until, finding.evidence) for finding in found] == [
+        (1, 100, (1, 50, 100)),
+        (300, None, (300,)),
+    ]
+    assert found[0].title == "crmd was killed by signal 9 (3 times)."
+
+
+@pytest.mark.parametrize(
+    ("condition", "lost"),
+    [
+        ('preceded_by = [{ kinds = ["fenced"], within = 10 }]', ["ash"]),
+        ('preceded_by = [{ kinds = ["fenced"], within = 2 }]', []),
+        ('preceded_by = [{ kinds = ["fenced"], within = 10, on = "any-node" }]', ["ash", "birch"]),
+        ('preceded_by = [{ kinds = ["fenced"], within = 10, on = "peer" }]', ["birch"]),
+        ('preceded_by = [{ kinds = ["fenced"], within = 10, details = { device = "sbd" } }]', []),
+        ('preceded_by = [{ kinds = ["node-lost"], within = 10, on = "any-node" }]', ["birch"]),
+        ('unless_preceded_by = [{ kinds = ["fenced"], within = 10 }]', ["birch"]),
+        ('followed_by = [{ kinds = ["quorum-gained"], within = 30 }]', ["birch"]),
+        ('unless_followed_by = [{ kinds = ["quorum-gained"], within = 30 }]', ["ash"]),
+    ],
+)
+def test_another_entry_can_be_required_or_be_an_excuse(condition, lost):
+    timeline = [
+        make_entry(1, "fenced", "ash", device="ipmi"),
+        make_entry(5, "node-lost", "ash", nodes=("cedar",)),
+        make_entry(6, "node-lost", "birch", nodes=("ash",)),
+        make_entry(20, "quorum-gained", "cedar", nodes=("cedar", "birch")),
+    ]
+    assert [finding.node for finding in match(timeline, f"{LOST}{condition}")] == lost
+
+
+@pytest.mark.parametrize(
+    ("entry", "problem"),
+    [
+        ('kinds = ["node-lost"]', "`title` is missing"),
+        (
+            LOST.replace("node-lost", "node-gone"),
+            "`node-gone` is not a kind of timeline entry. The most similar",
+        ),
+        (LOST.replace("{node}", "{host}"), "unknown placeholder {host}"),
+        (f'{LOST}details = {{ colour = "red" }}', "`details` has the unknown detail `colour`"),
+        (f"{LOST}details = {{ signal = 9 }}", "the values of `details` must be strings"),
+        (f'{LOST}details = {{ peer = "(" }}', "`details` is not a regular expression"),
+        (f'{LOST}extra = ["colour"]', "`extra` has the unknown detail `colour`"),
+        (f"{LOST}fold_within = 'lunch_break'", "unknown time window `lunch_break`"),
+        (f"{LOST}fold_within = -1", "`fold_within` must be a positive number"),
+        (f'{LOST}preceded_by = [{{ kinds = ["fenced"] }}]', "`within` is missing"),
+        (f'{LOST}preceded_by = [{{ kinds = ["fenced"], within = 5, on = "all" }}]', "`on` must be one of"),
+    ],
+)
+def test_a_wrong_entry_is_refused_with_its_place(entry, problem):
+    with pytest.raises(PcmklogError, match=rf"site\.toml, \[\[event\]\] 1.*{problem}"):
+        read_patterns(entry)
