@@ -203,6 +203,9 @@ LONGEST_STARTUP_S = 900.0
 SHUTDOWN_S = 180.0
 """A node leaves the cluster within this time after its shutdown began, because it first stops its resources."""
 
+LONGEST_SHUTDOWN_S = 1800.0
+"""systemd gives both the stop of Pacemaker and the shutdown of a host 30 minutes, and then forces them."""
+
 HOST_SHUTDOWN_S = 60.0
 """The shutdown of a host and the stop of Pacemaker that it causes begin at most this far apart."""
 
@@ -222,6 +225,9 @@ BURST_GAP_S = 60.0
 
 EPISODE_GAP_S = 300.0
 """A longer pause ends an episode of repeated failures, because the cluster retries an operation sooner."""
+
+KERNEL_REPEAT_S = 600.0
+"""The kernel repeats its report of a lasting fault within this time.  It looks for hung tasks every two minutes."""
 
 RETRY_GAP_S = 900.0
 """A longer pause ends a series of attempts to start or join, which an administrator may repeat manually."""
