@@ -32,7 +32,7 @@ from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, shown_in
 
-NOTABLE = 1.0  # seconds by which a step took longer or shorter
+NOTABLE_DIFFERENCE_S = 1.0  # by which a step took longer or shorter
 MOST = 40  # rows of a table in text and Markdown
 LEAST_CELLS = 6  # of a column with its gap, however narrow the terminal
 SETTINGS = f"""
@@ -282,7 +282,7 @@ def _pair(a: Row, b: Row, *, whole: bool = False) -> dict[str, Any]:
     for step, (first, second) in compare_sequences([build_timed_sequence(a), build_timed_sequence(b)]).rows:
         faults = {which: cell.words for which, cell in (("a", first), ("b", second)) if cell.is_fault}
         lacks = None if first.row and second.row else "b" if first.row else "a" if second.row else "both"
-        is_slower = abs((first.gap or 0.0) - (second.gap or 0.0)) >= NOTABLE
+        is_slower = abs((first.gap or 0.0) - (second.gap or 0.0)) >= NOTABLE_DIFFERENCE_S
         differs = lacks in ("a", "b") or is_slower or first.is_fault != second.is_fault
         if differs or (whole and (faults or not lacks)):
             rows.append({"step": step, "a": first.gap, "b": second.gap, "lacks": lacks, "faults": faults})

@@ -61,7 +61,7 @@ LATEST_INPUTS = 20  # that `watch` reads
 COMPRESSED, EXPANSION = (".gz", ".bz2", ".xz", ".zst"), 15  # by which a log usually grows when it is unpacked
 MIN_FILE_BYTES = 64 << 10  # that a file counts as, so that thousands of small ones do not fit
 ROTATION = compile_lazily(r"(?<=\w)(?:[.-]\d|@|\.journal)[^/]*$")  # what differs between a log and its rotations
-PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
+QUERY_TIMEOUT_S = 10.0  # a daemon that hangs does not answer
 # A root has programs; the folders that collectors lay out like one have none.
 OF_A_ROOT = ("etc", "var/log", "usr/bin")
 
@@ -144,7 +144,9 @@ def run_status_commands(unreadable: Unreadable) -> Iterator[Entry]:
                 unreadable(name, PermissionError(errno.EACCES, os.strerror(errno.EACCES)))
             continue
         try:
-            done = subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=PATIENCE, check=False)  # noqa: S603 - ours
+            done = subprocess.run(  # noqa: S603 - ours
+                command, capture_output=True, stdin=subprocess.DEVNULL, timeout=QUERY_TIMEOUT_S, check=False
+            )
         except OSError, subprocess.TimeoutExpired:
             continue
         if said := done.stdout:

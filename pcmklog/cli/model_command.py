@@ -20,7 +20,8 @@ from pcmklog.query.notes.unwrap import undo_wrapping
 
 MAX_ANSWER, MAX_ERRORS = 100_000, 20_000_000  # bytes; clients draw their progress on standard error
 MAX_REASON, CHUNK = 200, 65_536
-POLL_S, GRACE_S = 0.2, 1.0
+TERMINATION_GRACE_S = 1.0  # that a command gets to end before it is killed
+COMMAND_POLL_S = 0.2  # between two checks whether the command has ended
 NOT_FOUND = 127  # the shell's exit status
 
 
@@ -75,7 +76,7 @@ def _exchange_bytes(process: subprocess.Popen[bytes], prompt: bytes, timeout_s: 
         selector.register(process.stderr, selectors.EVENT_READ, errors)
         while time.monotonic() < deadline:
             has_ended = process.poll() is not None
-            ready = selector.select(0 if has_ended else POLL_S)
+            ready = selector.select(0 if has_ended else COMMAND_POLL_S)
             if has_ended and not ready:
                 return bytes(answer), bytes(errors)
             for key, _ in ready:
@@ -103,11 +104,11 @@ def _send_part(descriptor: int, prompt: bytes) -> bytes:
 def _end_process_group(process: subprocess.Popen[bytes]) -> None:
     """End the command and its children.  SIGTERM comes first, because `sudo` and `docker run` pass only that on."""
     with suppress(ProcessLookupError, PermissionError):
-        deadline = time.monotonic() + GRACE_S
+        deadline = time.monotonic() + TERMINATION_GRACE_S
         try:
             os.killpg(process.pid, signal.SIGTERM)
             while time.monotonic() < deadline:
-                time.sleep(POLL_S)
+                time.sleep(COMMAND_POLL_S)
                 process.poll()
                 os.killpg(process.pid, 0)
         finally:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, TextIO
 if TYPE_CHECKING:
     from rich.progress import Progress
 
-PATIENCE_S = 1.0
+PROGRESS_DELAY_S = 1.0
 """Seconds without a progress bar.  A shorter command does not import `rich.progress`."""
 REDRAW_S = 0.1
 BAR_WIDTH = 20
@@ -20,7 +20,7 @@ class ProgressBar:
 
     def __init__(self, terminal: TextIO, clock: Callable[[], float] = monotonic) -> None:
         self._terminal, self._clock = terminal, clock
-        self._due = clock() + PATIENCE_S
+        self._due = clock() + PROGRESS_DELAY_S
         self._display: Progress | None = None
         self._unit = ""
 

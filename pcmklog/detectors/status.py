@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.tables import StatusEntry
@@ -17,8 +18,7 @@ from pcmklog.store import Store, once
 from pcmklog.words import NOBODY, clock
 
 CONFIDENCE = 0.85
-NEAR_S = 600.0  # between the time of a fault in the log and that in status output
-DAY_S = 86400.0
+STATUS_TO_LOG_S = 600.0  # between the time of a fault in the log and that in status output
 GUEST = compile_lazily(r"(?:vm|ct):(?P<id>\d+)")
 LEFT_TO_LOGS = "the bundle has logs, which show whether this lasted; it is normal while a cluster starts"
 FIRST, NORMAL, LAST, AFTER_FACTS = range(4)
@@ -96,8 +96,8 @@ def status_candidate(
     `superseded_by` are the other codes under which logs may report the same.
     """
     # A lost node stays lost until somebody brings it back, so the status may be taken hours later.
-    after_s = NEAR_S if same_resources else DAY_S
-    merge = MergeRule(tuple(superseded_by), before_s=NEAR_S, after_s=after_s, same_resources=same_resources)
+    after_s = STATUS_TO_LOG_S if same_resources else DAY_S
+    merge = MergeRule(tuple(superseded_by), before_s=STATUS_TO_LOG_S, after_s=after_s, same_resources=same_resources)
     suppressed = LEFT_TO_LOGS if is_left_to_logs(store, fact) else ""
     return Candidate(finding, Origin.STATUS, merge, suppressed, (stage, fact.number))
 

@@ -43,7 +43,7 @@ from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store, once
 from pcmklog.words import clock, display_zone, listing
 
-PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
+LAST_PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
 DIAGNOSIS_BUDGET_BYTES = 4e9
@@ -263,7 +263,7 @@ def _add_advice(
 
 def _add_open_stops(store: Store, report: IncidentReport) -> IncidentReport:
     """Return the report with the stops that were planned in its course, and with the fail counts that bar a node."""
-    since, until = coalesce(report.incident.began, inf), coalesce(report.incident.ended, -inf) + PLAN_S
+    since, until = coalesce(report.incident.began, inf), coalesce(report.incident.ended, -inf) + LAST_PLAN_S
     if not (stops := tuple(move for move in list_open_stops(store) if since <= move.ts <= until)):
         return report
     impact = (replace(one, open_stops=stops) if isinstance(one, NoOutage) else one for one in report.impact)

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.causes.catalogue import get_entry
 from pcmklog.incidents.causes.first_failure import (
@@ -56,7 +57,6 @@ if TYPE_CHECKING:
     from pcmklog.incidents.comparisons.comparison import Comparison
 
 MAX_RISKS = 3
-EARLIER_S = 1.0  # by which two times differ, if their order is to count
 EITHER_SIDE = (
     "It is not known which node lost its network. If it was {node}, clients may not have reached the services there."
 )
@@ -176,7 +176,7 @@ class IncidentReport:
         failures = (claim.at for claim in (self.headline, *self.select_graded("failure")))
         failed = min(filter(None, (*failures, *map(get_time_of_effect, self.main_facts))), default=inf)
         dated = [claim for claim in self.trigger if claim.at]
-        late = [claim for claim in dated if (claim.at or -inf) > failed + EARLIER_S]
+        late = [claim for claim in dated if (claim.at or -inf) > failed + ROUNDING_S]
         return [*self.trigger] if late and late == dated else late  # a state without a time goes with its act
 
     @property
@@ -317,7 +317,7 @@ class _Parts:
                 is_only_started=not doubted.isdisjoint(row.resources),
                 status=", ".join(sorted({pasted[name] for name in row.resources if name in pasted and not row.ended})),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
-                is_aftermath=row.reason == "failback" and (self.root.at or inf) < row.began - EARLIER_S,
+                is_aftermath=row.reason == "failback" and (self.root.at or inf) < row.began - ROUNDING_S,
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_proof, row.began, row.source),
             )
             for row in merge_outages(map(self._bound_by_acts, self.incident.outages))
@@ -375,7 +375,7 @@ class _Parts:
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:
         """Return whether an outage was over before the fault; a clean move may end in the moment that begins it."""
-        faults, gap = (self.root, self.headline), 0.0 if is_clean and not self.headline.operation else EARLIER_S
+        faults, gap = (self.root, self.headline), 0.0 if is_clean and not self.headline.operation else ROUNDING_S
         return ended is not None and all(one.at is not None and one.at - ended >= gap for one in faults)
 
     def list_related(self) -> Iterator[Found]:

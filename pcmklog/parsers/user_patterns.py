@@ -12,7 +12,7 @@ from typing import cast
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 
-MAX_SEARCH_S = 2.0
+PATTERN_TIMEOUT_S = 2.0  # that a user's regular expression may take on one line
 # A brace that begins no count is text to `re`; `regex` would read {e} as a fuzzy match.
 BRACE = compile_lazily(r"(\\N\{|\\.|\{\d*,?\d*\})|\{", re.DOTALL)
 _origins: dict[str, str] = {}  # the file and key of each user's pattern
@@ -71,10 +71,10 @@ class _LimitedPattern:
         if self.pattern in _given_up:
             return None
         try:
-            return method(text, timeout=MAX_SEARCH_S)
+            return method(text, timeout=PATTERN_TIMEOUT_S)
         except TimeoutError:
             _given_up.add(self.pattern)
             raise PcmklogError(
-                f"{self._origin} does not finish on a line within {MAX_SEARCH_S:g} s; "
+                f"{self._origin} does not finish on a line within {PATTERN_TIMEOUT_S:g} s; "
                 "in place of a repeated group, use one repetition such as .+"
             ) from None

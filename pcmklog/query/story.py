@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import TypedDict
 
+from pcmklog.common.windows import RECENT_CHANGE_S
 from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
@@ -22,7 +23,6 @@ from pcmklog.report.wording import get_zone_name, measure_seconds
 from pcmklog.store import Row
 
 UNLINKED = "The logs do not show that these events led to the incident."
-LOOK_BACK_S = 900.0  # before the first row, for the other events
 
 
 class IncidentStory(TypedDict):
@@ -83,7 +83,7 @@ def _list_other_events(account: Account, events: Sequence[EventLine]) -> Iterato
     for lead in (*leads.get("changed", ()), *leads.get("new", ())):
         if not events or lead["at"] is None or lead["source"] in cited:
             continue
-        if lead["at"] <= events[-1]["at"] and (measure_seconds(lead["at"], events[0]["at"]) or 0.0) <= LOOK_BACK_S:
+        if lead["at"] <= events[-1]["at"] and (measure_seconds(lead["at"], events[0]["at"]) or 0.0) <= RECENT_CHANGE_S:
             cited.add(lead["source"] or "")
             yield _make_event(lead)
 

@@ -42,7 +42,7 @@ class StartStopSummary(NamedTuple):
     is_complete: bool
 
 
-RETRY_S = 120.0  # from an attempt to start that failed to the next
+NEXT_START_S = 120.0  # from an attempt to start that failed to the next
 
 
 def get_rows(report: Row, key: str) -> list[Row]:
@@ -348,7 +348,7 @@ def has_open_error(report: Report, sequence: Row) -> bool:
     own = (
         row["at"] for row in get_rows(report, "open_lines") if row.get("at") and sequence.get("node") in row["nodes"]
     )
-    return any((wording.measure_seconds(at, began) or 0) <= RETRY_S and at <= (ended or began or "") for at in own)
+    return any((wording.measure_seconds(at, began) or 0) <= NEXT_START_S and at <= (ended or began or "") for at in own)
 
 
 def _sequences(report: Report) -> str:

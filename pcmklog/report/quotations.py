@@ -6,8 +6,8 @@ from html import unescape
 from math import remainder
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ZONE_STEP_S
 from pcmklog.ingest.shapes.records import match_header
-from pcmklog.ingest.time.alignment import ZONE_STEP_S
 from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.report import wording

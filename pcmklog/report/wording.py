@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S, HOUR_S, MINUTE_S
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
@@ -23,7 +24,6 @@ HARMFUL = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 
 FORMULA = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")  # full-width signs count too
 LOG_LINE = 500  # characters of a quoted log line
-MINUTE, HOUR, DAY = 60, 3600, 86400
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
@@ -57,7 +57,7 @@ def format_other_zones(report: Mapping[str, Any]) -> str:
 
 
 def _name_offset(east: timedelta | None) -> str:
-    minutes = round((east or timedelta()).total_seconds() / MINUTE)
+    minutes = round((east or timedelta()).total_seconds() / MINUTE_S)
     return f"UTC{'-' if minutes < 0 else '+'}{abs(minutes) // 60:02}:{abs(minutes) % 60:02}" if minutes else "UTC"
 
 
@@ -131,14 +131,14 @@ def format_exact_duration(length: float | None) -> str:
     if length is None:
         return UNKNOWN
     sign, length = ("-" if length < 0 else ""), abs(length)
-    if length < MINUTE:
+    if length < MINUTE_S:
         return f"{sign}{length:.3f} s" if length < 10 else f"{sign}{length:.1f} s"
     whole = round(length)
-    if whole < HOUR:
-        return f"{sign}{whole // MINUTE} min {whole % MINUTE:02} s"
-    if whole < DAY:
-        return f"{sign}{whole // HOUR} h {whole % HOUR // MINUTE:02} min"
-    return f"{sign}{whole // DAY} d {whole % DAY // HOUR} h"
+    if whole < HOUR_S:
+        return f"{sign}{whole // MINUTE_S} min {whole % MINUTE_S:02} s"
+    if whole < DAY_S:
+        return f"{sign}{whole // HOUR_S} h {whole % HOUR_S // MINUTE_S:02} min"
+    return f"{sign}{whole // DAY_S} d {whole % DAY_S // HOUR_S} h"
 
 
 def format_count(number: int, noun: str) -> str:

@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import REACTION_S
 from pcmklog.store import Query, Store, once
 
-REACTION_S = 5.0  # in which the DC begins to act on a change
 UNSEEN_WORK_S = 30.0  # what the DC is taken to need where its log is missing
 DC_STATES = Query(
     requires="controller.state",

@@ -13,11 +13,12 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.spans import merge_spans
+from pcmklog.common.windows import REACTION_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row, sort_rows
 from pcmklog.model import Event, Line
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.dc_activity import REACTION_S, DcActivity, find_last, find_next, read_dc_activity
+from pcmklog.state.dc_activity import DcActivity, find_last, find_next, read_dc_activity
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence, read_absences
@@ -37,7 +38,6 @@ from pcmklog.store import Store, once
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none
 HEALTHY_S = 20.0  # a fault that comes back sooner after a recovery is the same
 STANDING_OUTAGE_S, STANDING_ABSENCE_S = 86400.0, 1800.0  # after so long, a harm that lasts is the normal state
-SLACK_S = 2.0  # timestamps of whole seconds, and witnesses that write late
 MAX_REPEATS = 20  # a fault that comes back more often in one series is one fault: it never stayed away
 ESSENTIAL_ROLES = ("messaging", "mcp", "controller")  # without one of these a node takes no part
 
@@ -131,10 +131,10 @@ class Disruptions:
     def is_still_harmed(self, since: float, at: float) -> bool:
         """Return whether the harm of one time had not ended at a later one, nor become the normal state."""
         disruption = self.find(at, at)
-        is_acute = _is_within(self._unhandled, since + SLACK_S, at)
+        is_acute = _is_within(self._unhandled, since + SAME_MOMENT_S, at)
         if disruption is None or at - since > (STANDING_OUTAGE_S if is_acute else STANDING_ABSENCE_S):
             return False
-        return disruption.began <= since + SLACK_S and at <= disruption.ended
+        return disruption.began <= since + SAME_MOMENT_S and at <= disruption.ended
 
     def was_mended(self, since: float, until: float, *, by: float) -> bool:
         """Return whether the cluster was harmed for a while in a time range, and had recovered `by` a later time."""
@@ -143,7 +143,7 @@ class Disruptions:
 
     def find_loss(self, node: str, since: float, until: float) -> float | None:
         """Return when a lasting harm of a node was first noticed in a time range."""
-        own = (one for one in self._select(since, until + SLACK_S) if one.node == node and one.ended > one.began)
+        own = (one for one in self._select(since, until + SAME_MOMENT_S) if one.node == node and one.ended > one.began)
         return next((one.noticed for one in own), None)
 
     def find_mending(self, faults: Sequence[Event]) -> tuple[Mending, float] | None:
@@ -165,7 +165,7 @@ class Disruptions:
         return Recovery(Fact.yes(last.end_event), max(at, rest))
 
     def _find_last_harm(self, at: float, is_own: Callable[[Harm], bool] | None) -> Harm | None:
-        disruption = self.find(at - SLACK_S, at + SLACK_S)
+        disruption = self.find(at - SAME_MOMENT_S, at + SAME_MOMENT_S)
         harms = self._select(disruption.began, disruption.ended) if disruption else ()
         return max(filter(is_own, harms), key=attrgetter("ended"), default=None)
 
@@ -181,7 +181,7 @@ class Disruptions:
 
         `ends` are when all that they took away was back: `inf` if it is not, None if that is unknown.
         """
-        if inf in ends or any(since - SLACK_S <= harm.noticed <= until for harm in filter(is_own, self._open)):
+        if inf in ends or any(since - SAME_MOMENT_S <= harm.noticed <= until for harm in filter(is_own, self._open)):
             return Recovery(Fact.no())
         if None in ends:
             return Recovery()
@@ -279,7 +279,7 @@ def _describe_write_gap(store: Store, row: Outage) -> Harm:
     from pcmklog.state.replication.lags import list_lags  # noqa: PLC0415 - only a database needs it
 
     handled = coalesce(row.ended, inf)
-    lags = (one for one in list_lags(store) if one.resource == row.resource and one.since <= handled + SLACK_S)
+    lags = (one for one in list_lags(store) if one.resource == row.resource and one.since <= handled + SAME_MOMENT_S)
     ended = max([handled, *(coalesce(one.until, inf) for one in lags)])
     return Harm(row.began, row.began, handled, ended, resource=row.resource)
 
@@ -308,7 +308,7 @@ def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
             left = gone.first(run.node, run.ended)
             # Such a pacemakerd shuts down in order, and only systemd logs its exit status.
             has_given_up = run.role == MCP and fatal.has(run.node, coalesce(run.began, -inf), run.ended)
-            has_stayed = left is None or left.ts > run.ended + SLACK_S  # or else its absence is what counts
+            has_stayed = left is None or left.ts > run.ended + SAME_MOMENT_S  # or else its absence is what counts
             if run.how not in ("killed", "exited", "failed") and not (has_given_up and has_stayed):
                 continue
             again = coalesce(later.began, later.ready, run.ended) if later else inf

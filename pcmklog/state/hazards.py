@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.config.config_files import is_address
@@ -12,7 +13,7 @@ from pcmklog.state.config.properties import find_change, is_on, prove_fencing_di
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_fencings
-from pcmklog.state.membership.isolation import MIN_ALONE_S
+from pcmklog.state.membership.isolation import MIN_ISOLATION_S
 from pcmklog.state.membership.majority import find_sides, list_majority_facts
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
@@ -44,7 +45,6 @@ CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
 ACCOUNTED_FOR = ("member", "no pacemaker", "broken pacemaker", "stopped", "booted")
 PAIR = 2
 MAX_SEPARATE_UNFENCED = 5  # more nodes are one hazard, because each step of advice can repeat every warning
-SLACK_S = 2.0
 
 
 class Hazard(NamedTuple):
@@ -325,7 +325,7 @@ def _may_be_joining(store: Store, node: str) -> bool:
     if state is None or state.absence is None or state.absence.booted is None:
         return False
     end = find_coverage(store).find_end()
-    is_recent = run is not None and run.began is not None and end is not None and end - run.began < MIN_ALONE_S
+    is_recent = run is not None and run.began is not None and end is not None and end - run.began < MIN_ISOLATION_S
     return state.is_waiting or is_recent
 
 
@@ -361,7 +361,7 @@ def list_unsaved_nodes(store: Store) -> set[str | None]:
         return set()
     last = {event.node: event for event in store.events("cib.writes_disabled", "cib.written")}
     disabled = (event for event in last.values() if event.kind == "cib.writes_disabled")
-    return {own.node for own in disabled if not has_pacemaker_started(store, own.node, (own.ts or inf) + SLACK_S)}
+    return {own.node for own in disabled if not has_pacemaker_started(store, own.node, (own.ts or inf) + SAME_MOMENT_S)}
 
 
 def _list_unsaved(store: Store) -> Iterator[Hazard]:

@@ -9,6 +9,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, SAME_LOSS_S, TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
@@ -18,11 +19,8 @@ from pcmklog.state.resources.occupancy import DoubleStart, find_double_starts
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
-MEMBER_LIST_DELAY_S = 2.0  # seconds in which its list of members follows a ring
-SAME_RING_S = 10.0  # seconds in which two nodes speak of one ring
 UNNAMED = compile_lazily(r"(^|, )node \d")
 DC_HANDOVER_S = 5.0  # seconds in which one of two DCs may give way
-LAST_LINES_S = 3.0  # seconds in which a fenced node's last words may still come, and clocks differ
 COROSYNC_LOSS_S = 15.0  # seconds in which Pacemaker's daemons find out that Corosync is gone
 
 # Which of the fenced nodes ran a resource before they came back: hardly any, so that only theirs are read.
@@ -115,7 +113,7 @@ def _pair_ring_views(store: Store) -> Iterator[tuple[Row, Row]]:
     views = sorted(_list_ring_views(store))
     by_ring = TimeIndex(make_row(node=view.ring, ts=view.ts, id=view.id, view=view) for view in views)
     for a in views:
-        near = (one.view for one in by_ring.between([a.ring], a.ts - SAME_RING_S, a.ts + SAME_RING_S))
+        near = (one.view for one in by_ring.between([a.ring], a.ts - SAME_LOSS_S, a.ts + SAME_LOSS_S))
         for b in sorted((b for b in near if a.node < b.node), key=attrgetter("node")):
             if "." in a.ring or ":" in a.ring or (b.node in a.members.split(", ") and a.node in b.members.split(", ")):
                 yield a, b
@@ -184,7 +182,7 @@ def _check_fenced_is_silent(store: Store) -> CheckResult:
     }
     done = (row for row in read_fencings(store) if row.is_done and row.ended is not None)
     checked = [row for row in done if row.target in nodes_with_results]
-    since = [(row.ended or 0.0) + LAST_LINES_S for row in checked]
+    since = [(row.ended or 0.0) + TRAILING_LINES_S for row in checked]
     until = [inf if row.returned is None else row.returned for row in checked]
     asked = [*range(len(checked))], [row.target for row in checked], since, until
     breaches = []

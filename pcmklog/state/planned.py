@@ -12,6 +12,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.state.config.changes import WORD, Change, read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
@@ -39,9 +40,7 @@ from pcmklog.store import Store, once
 
 MAX_EXAMINED = 20
 """The commands of so many interruptions of services, and of nodes, are sought: the latest."""
-COMMAND_S = 30.0  # from a command to its first effect; pcs takes up to 15 s
 REACTION_S = 3.0  # from a change of the CIB to the first stop
-SLACK_S = 1.0  # timestamps of whole seconds
 FIRST_START_S = 300.0  # from the first start of a clone to that of the services on top of it
 
 Order = Activity | Change | Restart | WorkStep
@@ -125,7 +124,7 @@ def find_planned_fencings(store: Store) -> list[Interruption]:
 def has_lost_service(store: Store, since: float, until: float) -> bool:
     """Return whether a service went down in a time range, other than by an orderly stop."""
     lost = (row for row in list_outages(store) if row.form not in NO_SERVICES and row.cause != "stopped")
-    return any(since - SLACK_S <= row.latest <= until for row in lost)
+    return any(since - ROUNDING_S <= row.latest <= until for row in lost)
 
 
 def _has_harm(store: Store, absence: Absence, since: float) -> bool:
@@ -133,7 +132,7 @@ def _has_harm(store: Store, absence: Absence, since: float) -> bool:
     times = [failure.ts for failure in find_failures(store) if failure.ts is not None]
     times += (one.left for one in read_absences(store) if not one.is_planned and one != absence)
     until = absence.rejoined or inf
-    return has_lost_service(store, since, until) or has_time_between(sorted(times), since - SLACK_S, until)
+    return has_lost_service(store, since, until) or has_time_between(sorted(times), since - ROUNDING_S, until)
 
 
 def _get_end(rows: Iterable[Outage]) -> float:
@@ -161,7 +160,7 @@ def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[I
         typed = _list_commands(store, change.ts) if change.command else []
         return next((one for one in typed if one.node == change.node and change.command.endswith(one.subject)), change)
     for one in earlier:
-        if any(row.stopped and abs(first.began - row.stopped) <= SLACK_S for row in one.outages):
+        if any(row.stopped and abs(first.began - row.stopped) <= ROUNDING_S for row in one.outages):
             return one.order
     names = {first.parent, *(row.resource for row in rows)}
     commands = (one for one in _list_commands(store, first.began) if changes_cluster(one.subject))
@@ -175,9 +174,9 @@ def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[I
 def _date_first_of_stops(store: Store, outage: Outage) -> float:
     """Return when the series of stops began that an outage ends.  What depends on a resource is stopped before it."""
     began = outage.began
-    stops = (row for row in list_outages(store) if row.cause == "stopped" and 0 < began - row.began <= COMMAND_S)
+    stops = (row for row in list_outages(store) if row.cause == "stopped" and 0 < began - row.began <= COMMAND_EFFECT_S)
     for row in sorted(stops, key=attrgetter("began"), reverse=True):
-        if row.stopped is not None and abs(began - row.stopped) <= SLACK_S:
+        if row.stopped is not None and abs(began - row.stopped) <= ROUNDING_S:
             began = date_by_request(row).began
     return began
 
@@ -189,11 +188,11 @@ def _find_change(store: Store, outage: Outage) -> Change | None:
     """
     changes, nodes = read_changes(store), {node.name for node in store.table("node")}
     first = bisect_left(changes, outage.began - REACTION_S, key=attrgetter("ts"))
-    last = bisect_right(changes, outage.began + SLACK_S, key=attrgetter("ts"))
+    last = bisect_right(changes, outage.began + ROUNDING_S, key=attrgetter("ts"))
     by_hand = [one for one in changes[first:last] if one.by_hand and not one.is_of_agent and one.tool not in nodes]
     # A restart is two changes, and the second may come within a second of the stop.
     change = next(reversed([one for one in by_hand if one.ts <= outage.began] or by_hand[:1]), None)
-    return change if change and _has_run_at(store, outage, min(change.ts, outage.began - SLACK_S)) else None
+    return change if change and _has_run_at(store, outage, min(change.ts, outage.began - ROUNDING_S)) else None
 
 
 def _has_run_at(store: Store, outage: Outage, at: float) -> bool:
@@ -207,7 +206,7 @@ def _find_order_of_shutdown(store: Store, node: str, at: float) -> Activity | No
 
     It does not count if Pacemaker was not started there again.
     """
-    shutdown = find_shutdown(store, node, at, slack_s=COMMAND_S)
+    shutdown = find_shutdown(store, node, at, slack_s=COMMAND_EFFECT_S)
     if shutdown and not any(run.node == node and run.role == MCP and (run.began or 0) > at for run in read_runs(store)):
         return None
     return find_shutdown_command(store, node, at)
@@ -215,7 +214,7 @@ def _find_order_of_shutdown(store: Store, node: str, at: float) -> Activity | No
 
 def find_shutdown_command(store: Store, node: str, at: float) -> Activity | None:
     """Return the command that began the shutdown in which a node was at a time, whether or not it came back."""
-    shutdown = find_shutdown(store, node, at, slack_s=COMMAND_S)
+    shutdown = find_shutdown(store, node, at, slack_s=COMMAND_EFFECT_S)
     began = shutdown.stopping if shutdown and shutdown.stopping else at
     for command in _list_commands(store, began):
         words = WORD.findall(command.subject)
@@ -228,5 +227,5 @@ def find_shutdown_command(store: Store, node: str, at: float) -> Activity | None
 
 def _list_commands(store: Store, effect: float) -> list[Activity]:
     """Return the commands that came shortly before an effect, the latest first."""
-    activities = read_activities(store, effect - COMMAND_S, effect + SLACK_S)
+    activities = read_activities(store, effect - COMMAND_EFFECT_S, effect + ROUNDING_S)
     return [one for one in reversed(activities) if one.kind == "command"]

@@ -4,13 +4,13 @@ from collections.abc import Iterable
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock
 
 MIN_REPEATS = 3
-SAME_ATTEMPT_S = 2.0
-MIN_LENGTH_S = 30.0  # a shorter log shows one moment
+MIN_STANDING_LOG_S = 30.0  # a shorter log shows one moment
 
 
 class Extent(NamedTuple):
@@ -42,7 +42,7 @@ def compare_with_log(times: list[float], begin: float, end: float) -> Extent:
     (Extent(at_begin=True, at_end=True), False)
     """
     pauses = sorted(later - one for one, later in pairwise(times) if later - one > SAME_ATTEMPT_S)
-    if len(pauses) + 1 < MIN_REPEATS or times[-1] - times[0] < MIN_LENGTH_S:
+    if len(pauses) + 1 < MIN_REPEATS or times[-1] - times[0] < MIN_STANDING_LOG_S:
         return Extent()
     period = pauses[len(pauses) // 2] + SAME_ATTEMPT_S
     return Extent(times[0] - begin <= period, end - times[-1] <= period)

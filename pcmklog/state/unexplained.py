@@ -7,6 +7,15 @@ from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import (
+    AFTERMATH_S,
+    COMMAND_EFFECT_S,
+    HOST_SHUTDOWN_S,
+    OPERATION_S,
+    ROUNDING_S,
+    SAME_MOMENT_S,
+    SHUTDOWN_S,
+)
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
@@ -17,13 +26,11 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster, read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
-from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, index_shutdown_requests
-from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
+from pcmklog.state.nodes.shutdown_requests import index_shutdown_requests
+from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.planned import (
-    COMMAND_S,
     MAX_EXAMINED,
-    SLACK_S,
     Order,
     find_order_of_stop,
     find_shutdown_command,
@@ -37,10 +44,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store, once
 
-EARLIER_S = 3600.0  # by which a command may precede its effect: a delayed shutdown, or the edit of a CIB file
-AFTER_FAULT_S = 300.0  # in which a stop may be the answer to a fault
-COROSYNC_STOP_S = 2.0  # in which a Corosync that is stopping still has its members
-DELETION_S = 120.0  # from a deletion to the last stop that it leads to
+DELAYED_COMMAND_S = 3600.0  # by which a command may precede its effect: a delayed shutdown, or the edit of a CIB file
 
 
 class Stop(NamedTuple):
@@ -155,9 +159,11 @@ def _is_from_outside(store: Store, node: str, began: float) -> bool:
 
 def _is_answer(store: Store, node: str, began: float) -> bool:
     """Return whether a shutdown came soon after a fault, or after a command that may have led to it."""
-    commands = (one for one in read_activities(store, began - EARLIER_S, began + SLACK_S) if one.kind == "command")
+    commands = (
+        one for one in read_activities(store, began - DELAYED_COMMAND_S, began + ROUNDING_S) if one.kind == "command"
+    )
     return (
-        has_time_between(list_fault_times(store), began - AFTER_FAULT_S, began + COMMAND_S)
+        has_time_between(list_fault_times(store), began - AFTERMATH_S, began + COMMAND_EFFECT_S)
         or any(is_command_of_kind(one.subject, "stops_cluster") for one in commands)
         or _is_asked(store, node, began, began)
     )
@@ -169,8 +175,8 @@ def records_commands(store: Store, node: str) -> bool:
 
 
 def _list_shutdowns_during(store: Store, since: float, until: float) -> list[tuple[str, float]]:
-    runs = (run for run in read_runs(store) if run.role == MCP and (run.ended or inf) >= since - COMMAND_S)
-    return [(run.node, run.stopping) for run in runs if run.stopping and since - FOLLOWING_S <= run.stopping <= until]
+    runs = (run for run in read_runs(store) if run.role == MCP and (run.ended or inf) >= since - COMMAND_EFFECT_S)
+    return [(run.node, run.stopping) for run in runs if run.stopping and since - SHUTDOWN_S <= run.stopping <= until]
 
 
 def _find_automatic_change(store: Store, rows: list[Outage]) -> AutomaticStop | None:
@@ -210,7 +216,7 @@ def find_unrequested_outages(store: Store) -> Iterator[list[Outage]]:
 
 def _is_prompted(store: Store, rows: list[Outage]) -> bool:
     """Return whether a person, a fault, or a node that came or went may have led to a stop."""
-    since, until = rows[0].began - AFTER_FAULT_S, rows[0].began + COMMAND_S
+    since, until = rows[0].began - AFTERMATH_S, rows[0].began + COMMAND_EFFECT_S
     times = [one.ts for one in read_changes(store) if one.by_hand and not one.is_of_agent]
     times += (ts for run in read_runs(store) if run.role == MCP for ts in (run.began, run.stopping) if ts)
     if has_time_between(sorted((*times, *list_fault_times(store))), since, until):
@@ -221,8 +227,8 @@ def _is_prompted(store: Store, rows: list[Outage]) -> bool:
 
 def _would_show_change(store: Store, node: str, at: float) -> bool:
     saved = find_input(store, at)
-    has_input = saved is not None and saved.is_exact and abs((saved.ts or inf) - at) <= COMMAND_S
-    is_covered = not (is_excerpt(store) or find_coverage(store).is_logged(node, at - COMMAND_S, at).is_no)
+    has_input = saved is not None and saved.is_exact and abs((saved.ts or inf) - at) <= COMMAND_EFFECT_S
+    is_covered = not (is_excerpt(store) or find_coverage(store).is_logged(node, at - COMMAND_EFFECT_S, at).is_no)
     return has_input or (is_covered and (bool(read_changes(store)) or records_commands(store, node)))
 
 
@@ -230,16 +236,18 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
     """Yield the shutdowns of single machines for which no log has a command."""
     absences = [one for one in read_absences(store) if one.is_planned][-MAX_EXAMINED:]
     for absence in absences if store.has("system.shutting_down") else ():
-        node, shutdown = absence.node, find_shutdown(store, absence.node, absence.left, slack_s=COMMAND_S)
+        node, shutdown = absence.node, find_shutdown(store, absence.node, absence.left, slack_s=COMMAND_EFFECT_S)
         began = shutdown.stopping if shutdown and shutdown.stopping else absence.left
         signs = ((one.ts, one.id) for one in store.events("system.shutting_down", node=node) if one.ts is not None)
-        sign = next((one for one in signs if began - COMMAND_S <= one[0] <= absence.left + MACHINE_SHUTDOWN_S), None)
-        peers = (one for one in absences if one.node != node and one.left <= absence.left + FOLLOWING_S)
+        sign = next(
+            (one for one in signs if began - COMMAND_EFFECT_S <= one[0] <= absence.left + HOST_SHUTDOWN_S), None
+        )
+        peers = (one for one in absences if one.node != node and one.left <= absence.left + SHUTDOWN_S)
         is_with_others = any(absence.left < (one.rejoined or inf) for one in peers)
         has_peers = _has_running_peer(store, absence, began)
         if sign and has_peers and not is_with_others and not _is_asked(store, node, began, absence.left):
             rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
-            outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
+            outages = tuple(row for row in rows if began - ROUNDING_S <= row.began <= absence.left)
             if not any(row in one.outages for one in find_automatic_stops(store) for row in outages):
                 yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages, _is_reboot(store, absence, began))
 
@@ -247,10 +255,10 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
 def _has_running_peer(store: Store, absence: Absence, began: float) -> bool:
     """Return whether another node saw a node leave, or was running while its lines of that time are missing."""
     told = (one for one in store.events("node.state") if one.node != absence.node == one.fields.get("node"))
-    if absence.observers or any(began <= (one.ts or inf) <= absence.left + COMMAND_S for one in told):
+    if absence.observers or any(began <= (one.ts or inf) <= absence.left + COMMAND_EFFECT_S for one in told):
         return True
     coverage = find_coverage(store)
-    members = get_value_at(group_intervals(store, "members")[absence.node], absence.left - COROSYNC_STOP_S) or ""
+    members = get_value_at(group_intervals(store, "members")[absence.node], absence.left - SAME_MOMENT_S) or ""
     if not is_excerpt(store) and any(
         row.name in members.split(", ") for row in store.table("node") if not row.has_logs
     ):
@@ -259,7 +267,7 @@ def _has_running_peer(store: Store, absence: Absence, began: float) -> bool:
 
 
 def _is_reboot(store: Store, absence: Absence, began: float) -> bool:
-    since, until = began - COMMAND_S, absence.left + MACHINE_SHUTDOWN_S
+    since, until = began - COMMAND_EFFECT_S, absence.left + HOST_SHUTDOWN_S
     signs = store.events("system.shutting_down", node=absence.node)
     return any("reboot" in one.text.lower() for one in signs if since <= (one.ts or inf) <= until)
 
@@ -267,8 +275,8 @@ def _is_reboot(store: Store, absence: Absence, began: float) -> bool:
 def _is_asked(store: Store, node: str, began: float, left: float) -> bool:
     """Return whether a command shut a node down or stopped its cluster, there or from another node."""
     earlier = (one.rejoined for one in read_absences(store) if one.node == node and one.rejoined)
-    since = max([began - EARLIER_S, *(ts for ts in earlier if ts < began)])
-    commands = (one for one in read_activities(store, since, left + MACHINE_SHUTDOWN_S) if one.kind == "command")
+    since = max([began - DELAYED_COMMAND_S, *(ts for ts in earlier if ts < began)])
+    commands = (one for one in read_activities(store, since, left + HOST_SHUTDOWN_S) if one.kind == "command")
     return find_shutdown_command(store, node, left) is not None or any(
         is_command_of_kind(one.subject, "reboots") if one.node == node else _names_reboot(one.subject, node)
         for one in commands
@@ -285,13 +293,17 @@ def find_unnamed_deletions(store: Store) -> Iterator[Deletion]:
     stops = [row for row in list_outages(store) if row.cause in ("stopped", "removed") and row.form not in NO_SERVICES]
     found: dict[Activity, list[Outage]] = {}
     for rows in group_by_service(stops)[-MAX_EXAMINED:]:
-        removals = {row: find_removal(store, row.resource, row.began - DELETION_S, row.began + SLACK_S) for row in rows}
+        removals = {
+            row: find_removal(store, row.resource, row.began - OPERATION_S, row.began + ROUNDING_S) for row in rows
+        }
         for at, own in group_rows((one for one in removals.values() if one), "ts").items():
-            commands = [one for one in read_activities(store, at - EARLIER_S, at + SLACK_S) if one.kind == "command"]
+            commands = [
+                one for one in read_activities(store, at - DELAYED_COMMAND_S, at + ROUNDING_S) if one.kind == "command"
+            ]
             last = next((one for one in reversed(commands) if is_command_of_kind(one.subject, "replaces_cib")), None)
-            if last and last.ts >= at - COMMAND_S:
+            if last and last.ts >= at - COMMAND_EFFECT_S:
                 deletions = (one.subject for one in commands if is_command_of_kind(one.subject, "deletes_from_cib"))
                 named = {word for text in deletions for word in WORD.findall(text)}
-                gone = (row for row in rows if removals[row] in own and row.began >= last.ts - SLACK_S)
+                gone = (row for row in rows if removals[row] in own and row.began >= last.ts - ROUNDING_S)
                 found.setdefault(last, []).extend(row for row in gone if named.isdisjoint((row.resource, row.parent)))
     yield from (Deletion(command, tuple(rows)) for command, rows in found.items() if rows)

@@ -8,13 +8,14 @@ import re
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.operations import CHANGING_TASKS, NO_EVENT, ROUNDING_S
+from pcmklog.state.resources.operations import CHANGING_TASKS, NO_EVENT
 from pcmklog.state.resources.tables import Outage, date_by_request, list_runs
-from pcmklog.state.resources.tracker import HANDOVER_S
+from pcmklog.state.resources.tracker import ORDERED_START_S
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
@@ -51,7 +52,7 @@ def support_end(store: Store, entry: Entry, outage: Outage) -> Entry:
     entry = entry.add_support(outage.ended_event)
     last = next(member for member in outage.members if member.ended == outage.ended)
     place = f"{last.resource} {entry.node}"
-    starts = _index_starts(store).between([place], entry.ts - ROUNDING_S, entry.ts + HANDOVER_S)
+    starts = _index_starts(store).between([place], entry.ts - ROUNDING_S, entry.ts + ORDERED_START_S)
     if starts and all(start.id != outage.ended_event for start in starts):
         return entry.add_support(starts[0].id)
     return entry

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.ingest.files.excerpts import is_paste, is_short_copy
@@ -10,7 +11,7 @@ from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, name_outage, was_cut_off
+from pcmklog.state.resources.service_outages import merge_outages, name_outage, was_cut_off
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     NO_WRITES,
@@ -81,7 +82,7 @@ def _find_move(store: Store, outage: Outage, moves: TimeIndex) -> Row | None:
     is_move = planned is not None and (planned.move.action, planned.move.source) == ("move", outage.source)
     if planned is None or not is_move or requested - planned.ts > PLAN_TO_STOP_S:
         return None
-    is_target_leaving = find_shutdown(store, planned.move.target or "", outage.began + MOMENT_S) is not None
+    is_target_leaving = find_shutdown(store, planned.move.target or "", outage.began + SAME_MOMENT_S) is not None
     return None if is_target_leaving else planned
 
 
@@ -124,7 +125,7 @@ def date_beginning(entry: Entry, outage: Outage) -> Entry:
         details = entry.details._replace(seconds=float(int(outage.began) - int(earliest)))
         bounds = None if outage.sign == "operation" else Bounds(outage.began, outage.latest)
         return entry._replace(ts=outage.began, bounds=bounds, details=details)
-    is_exact = earliest is not None and outage.latest - earliest <= MOMENT_S
+    is_exact = earliest is not None and outage.latest - earliest <= SAME_MOMENT_S
     return entry._replace(ts=outage.began, bounds=None if is_exact else Bounds(earliest, outage.latest))
 
 
@@ -172,7 +173,7 @@ def _list_further_copies(store: Store, outages: Sequence[Outage]) -> Iterator[En
         for before, run in pairwise(runs):
             if run.since is None or run.since_event is None or (resource, run.since_event) in ends:
                 continue
-            if before.node != run.node and (before.ending == "unknown" or before.covers(run.since + MOMENT_S)):
+            if before.node != run.node and (before.ending == "unknown" or before.covers(run.since + SAME_MOMENT_S)):
                 yield Entry(run.since, "service-started", run.node, (run.since_event,), Details(service=resource))
 
 

@@ -150,7 +150,7 @@ SLOW, LINE = r"(a|aa)+ is gone", f"{'a' * 200}, is gone"
 )
 def test_a_search_that_does_not_finish_names_its_file_and_is_not_repeated(load, monkeypatch, text, search):
     load(text)
-    monkeypatch.setattr("pcmklog.parsers.user_patterns.MAX_SEARCH_S", 0.01)
+    monkeypatch.setattr("pcmklog.parsers.user_patterns.PATTERN_TIMEOUT_S", 0.01)
     with pytest.raises(PcmklogError, match=r"site\.toml.*` does not finish"):
         search()
     assert not search()

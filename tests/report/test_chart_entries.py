@@ -6,6 +6,7 @@ from datetime import datetime
 import pytest
 
 from pcmklog.analyze import build_report
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.pipeline import examine, explain
 from pcmklog.report.blocks.writer import Writer
@@ -14,7 +15,6 @@ from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.tracks import ALIKE_S
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.narrative.prose import locate
-from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import load_kinds
 from tests.support.chart_invariants import ROUNDING_S, list_chart_faults, list_rows
@@ -73,7 +73,7 @@ def describe_entries(store, entries):
         kind, at = load_kinds()[entry.kind], entry.ts
         edge = "fencing" if is_fencing_result(entry) else kind.milestone
         if edge == "down" and entry.bounds and entry.bounds.earliest:
-            is_range = entry.bounds.latest - entry.bounds.earliest > MOMENT_S
+            is_range = entry.bounds.latest - entry.bounds.earliest > SAME_MOMENT_S
             at = entry.bounds.earliest if is_range else at
         if edge:
             names = {entry.node} if edge == "fencing" else {entry.details.service, entry.details.resource}

@@ -45,14 +45,13 @@ from pcmklog.cli.options import (
 from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.cli.words import TIMES, parse_arguments
+from pcmklog.common.windows import DAY_S
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
     from pcmklog.cli.model_command import ModelCommand
     from pcmklog.query.notes.dialogue import CheckedAnswer, Dialogue
     from pcmklog.report.data.types import Report
-
-MAX_TIMEOUT_S = 86_400
 
 
 @dataclass(frozen=True)
@@ -65,9 +64,7 @@ class ModelOptions:
     ] = None
     dry_run: Annotated[bool, typer.Option("--dry-run", help="Print the prompt without sending it.")] = False
     real_names: Annotated[bool, typer.Option("--real-names", help="Send names and addresses unchanged.")] = False
-    timeout: Annotated[
-        int, typer.Option(min=1, max=MAX_TIMEOUT_S, metavar="SECONDS", help="Time limit for each answer.")
-    ] = 600
+    timeout: Annotated[int, typer.Option(min=1, max=DAY_S, metavar="SECONDS", help="Time limit for each answer.")] = 600
     size: Annotated[
         int | None, typer.Option(metavar="BYTES", help="Maximum size of the evidence (default: 16000).")
     ] = None

@@ -7,7 +7,7 @@ from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, print_remark, r
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.model import PcmklogError
 
-EXIT_S = 1.0  # in which an idle worker ends by itself
+WORKER_EXIT_S = 1.0  # in which an idle worker ends by itself
 
 
 @app.command()
@@ -41,7 +41,7 @@ def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
             run_server(ours)
         finally:
             ours.close()
-            worker.join(EXIT_S)
+            worker.join(WORKER_EXIT_S)
             worker.terminate()
         return FAILED if worker.exitcode == FAILED else FINE
 

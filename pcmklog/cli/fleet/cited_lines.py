@@ -16,7 +16,8 @@ from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.report.wording import format_log_line
 from pcmklog.state.host.logs.all_lines import read_all_lines
 
-BEFORE_S, AFTER_S = 3600, 60  # how far around an incident lines are searched
+CITED_AFTER_S = 60  # after an incident, in which the cited lines are searched for
+CITED_BEFORE_S = 3600  # before an incident, in which the cited lines are searched for
 MIN_WORDS, MIN_SHARE = 3, 0.7
 TOKEN = compile_lazily(r"[\w/]+")
 LETTERS = compile_lazily(r"[^\W\d_]+")
@@ -55,7 +56,7 @@ def find_similar_lines(archive: Archive, done: Examined, incident: str) -> Simil
     own = next((one for one in done.incidents if one.id == incident), None)
     if not rows or own is None or own.began is None:
         return {}
-    batches = read_all_lines(done.store, own.began - BEFORE_S, (own.ended or own.began) + AFTER_S, ())
+    batches = read_all_lines(done.store, own.began - CITED_BEFORE_S, (own.ended or own.began) + CITED_AFTER_S, ())
     lines = (line for batch in batches for line in iterate_rows(batch, done.store.zone))
     clean = Redactor(done.store)
     patterns = [*{row["pattern"] for row in rows}]  # many notes cite the same kind of line

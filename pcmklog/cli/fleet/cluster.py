@@ -19,7 +19,7 @@ Arguments = tuple[Any, ...]
 LOOPBACK = "127.0.0.1"
 MAX_SUBMITTED = 500  # calls that Dask knows of at a time
 CONNECT_TIMEOUT_S = 10
-POLL_INTERVAL_S = 1.0
+RESULT_POLL_S = 1.0  # between two checks for finished bundles
 RESUME = "the results so far are saved, and the same command continues from there"
 
 
@@ -104,7 +104,7 @@ def _wait_for_one(client: Client, completed: SimpleQueue[Future], timeout: float
     deadline = monotonic() + timeout
     while True:
         with suppress(Empty):
-            return completed.get(timeout=POLL_INTERVAL_S)
+            return completed.get(timeout=RESULT_POLL_S)
         if client.status != "running":
             raise ConnectionError(client.status)
         if client.nthreads(callback_timeout=timeout):

@@ -42,7 +42,7 @@ MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
 IMPLY_LOSS = frozenset({"FEN603", "FEN604", "FEN606", "ORD109"})  # their titles say that a node is gone
 TIME_OR_COUNT = compile_lazily(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
-GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
+EXPECTED_FINDING_GRACE_S = 120.0  # that a node may need to join, as administrators start one node after another
 
 
 class FindingSignature(NamedTuple):
@@ -199,7 +199,9 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
         details = describe_incident(case) | {"away": sorted(away, key=natural), "read": "recent lines"}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
         marks = tuple(mark_finding(finding) for finding in findings if finding.severity != "info")
-        due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
+        due = max(
+            ((mark.at or 0.0) + EXPECTED_FINDING_GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0
+        )
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
         losses = tuple(_describe_losses(case))

@@ -18,17 +18,17 @@ from typing import Any, NamedTuple
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident, DetectedLoss, FindingSignature
 from pcmklog.cli.watch.losses import STAGES, LossRecord, LossStage, NodeLoss
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database import atomic_write
+from pcmklog.incidents.grouping.joins import SAME_INCIDENT_S
 from pcmklog.model import SEVERITIES, PcmklogError
 
 FORMAT = "pcmklog.watch/1"
-NEAR_S = 30.0  # seconds between findings of the same nodes that are one incident, as in `incidents/grouping/`
-SAME_TIME_S = 2.0  # seconds by which the time of one finding may differ between analyses
 UPDATE_AFTER_S = 300.0  # seconds after which an error in a known incident is worth a word
 ERROR = SEVERITIES.index("error")
 MAX_MARKS = 60  # of one incident
 MAX_INCIDENTS = 500  # incidents that are remembered
-QUIET_S = 3600.0  # seconds after which a failure that returns is news
+RECURRENCE_GAP_S = 3600.0  # after which a failure that returns is reported again
 
 NEW, REPEATED, UPDATE, RESOLVED = "new", "repeated", "update", "resolved"
 INCOMPLETE = "incomplete"  # the event of an internal error, which belongs to no incident
@@ -201,7 +201,10 @@ class IncidentHistory:
         kind, marks = seen.kind, [mark.at for mark in seen.marks if mark.at is not None]
         began = min(marks, default=0.0)
         for one in reversed(self._known):
-            if kind in one.kinds and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < QUIET_S:
+            if (
+                kind in one.kinds
+                and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < RECURRENCE_GAP_S
+            ):
                 known = TrackedIncident(_make_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
                 known.times, known.said = one.times + 1, one.said
                 return known
@@ -249,7 +252,7 @@ def is_near(one: FindingSignature, other: FindingSignature) -> bool:
         return one.at is other.at and (one.code, one.nodes) == (other.code, other.nodes)
     apart = abs(one.at - other.at)
     alike = not one.nodes or not other.nodes or bool({*one.nodes} & {*other.nodes})
-    return (apart <= SAME_TIME_S and one.code == other.code) or (apart <= NEAR_S and alike)
+    return (apart <= SAME_MOMENT_S and one.code == other.code) or (apart <= SAME_INCIDENT_S and alike)
 
 
 def _detect_update(known: TrackedIncident, seen: DetectedIncident) -> IncidentEvent | None:

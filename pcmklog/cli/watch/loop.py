@@ -29,7 +29,7 @@ from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.model import PcmklogError
 from pcmklog.query.key_options import list_message_folders
 
-POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
+FILE_POLL_S = 1.0  # between two checks of the files
 MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
 MAX_THROTTLED_BYTES = 2 * MAX_RECENT_BYTES  # ... while CPU time is short
 TRIMMED_BYTES = MAX_RECENT_BYTES * 2 // 3  # what is left of them: trimming costs an analysis, so it has to be rare
@@ -86,7 +86,7 @@ class Watcher:
                 self._reporter.tick()
                 self._find_logs(history=False)
                 if not self._read() and self._expects_more():
-                    sleep(POLL_INTERVAL_S)
+                    sleep(FILE_POLL_S)
                 self._report_if_due()
             if self._schedule.has_lines:
                 self._report_news(self._schedule.general)
@@ -106,7 +106,7 @@ class Watcher:
     def _begin(self) -> None:
         """Learns what was there before now, and reports what an earlier watch has not seen."""
         while self._read() or not all(source.caught_up for source in self._sources):
-            sleep(POLL_INTERVAL_S / 10)
+            sleep(FILE_POLL_S / 10)
         with _charge(self._schedule.general):
             found = self._analyze()
         since, earlier = self._config.since, self._history.since

@@ -5,11 +5,11 @@ from enum import IntEnum
 from itertools import takewhile
 from typing import NamedTuple
 
+from pcmklog.common.windows import LOSS_TO_FENCING_S, SAME_LOSS_S
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import find_absence
-from pcmklog.state.nodes.departures import FENCING_S, SAME_LOSS_S
 from pcmklog.store import Store
 
 SHIFT_S = 30.0  # by which further lines may move a loss: a device's result and the news of it are a token timeout apart
@@ -82,7 +82,7 @@ def _is_effect_of_fencing(store: Store, loss: NodeLoss) -> bool:
 
 
 def _has_next_stage(loss: NodeLoss, later: Sequence[NodeLoss]) -> bool:
-    near = takewhile(lambda other: other.at <= loss.until + FENCING_S, later)
+    near = takewhile(lambda other: other.at <= loss.until + LOSS_TO_FENCING_S, later)
     following = next(filter(loss.may_share_node, near), None)
     return following is not None and following.stage > loss.stage
 

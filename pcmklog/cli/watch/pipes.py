@@ -23,7 +23,7 @@ PIPE = 1 << 16  # bytes that a pipe holds
 MAX_READ_BYTES = 8 << 20  # bytes that are read at a time
 HISTORY_RECORDS = 10_000  # records of before now
 RESTART_AFTER_S = 10.0  # seconds after which a journalctl that ended is started again
-QUIET_S = 1.0  # seconds without a record after which those of before now are over
+BACKLOG_END_S = 1.0  # without a record, after which the older records have all been read
 OWN = b"pcmklog"  # how we are called in the journal
 PLACES = ("var/log/journal", "run/log/journal")
 
@@ -93,7 +93,7 @@ class JournalReader:
         text = self._pipe.read()
         now = monotonic()
         self._quiet_since = now if text.strip() else self._quiet_since
-        self.caught_up = self.caught_up or now - self._quiet_since > QUIET_S
+        self.caught_up = self.caught_up or now - self._quiet_since > BACKLOG_END_S
         lines = b"".join(self._lines(text))
         if self._pipe.over:
             self._end()

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from operator import itemgetter
 
+from pcmklog.common.windows import NOTABLE_WAIT_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.stated import list_stated
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
@@ -20,9 +21,8 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 MAX_CLAIMS = 3
-SLACK_S = 2.0
-QUEUED_S, RESUMED_S = 15.0, 8.0  # the least wait of a recovery, and the most from its end to the start
-SHORTEST_S = 2.0  # a delay below this is not worth a sentence
+RESUMED_START_S = 8.0  # from the end of a recovery's wait to the start, at most
+MIN_LOST_TIME_S = 2.0  # a delay below this is not worth a sentence
 
 
 def find_aggravations(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[AnyClaim]:
@@ -38,7 +38,7 @@ def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[AnyClaim]
     """Yield the attempts that failed before a node was fenced: nothing that ran there is recovered meanwhile."""
     if incident.began is None or incident.ended is None:
         return
-    since, until = incident.began - SLACK_S, incident.ended + SLACK_S
+    since, until = incident.began - SAME_MOMENT_S, incident.ended + SAME_MOMENT_S
     attempts = [(row.ended, row) for row in read_fencings(store) if row.target in incident.nodes and row.ended]
     failed: dict[str, list[tuple[float, FencingRow]]] = {}
     for ended, row in sorted((one for one in attempts if since <= one[0] <= until), key=itemgetter(0)):
@@ -49,7 +49,7 @@ def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[AnyClaim]
             began = first.tried or first.wanted or first_ended
             # A confirmation by hand is no attempt: the wait lasted until it.
             lost = (ended if row.outcome == "confirmed" else row.tried or before[-1][0]) - began
-            if lost >= SHORTEST_S:
+            if lost >= MIN_LOST_TIME_S:
                 support = cite("logged", next(iter(first.events), None), began)
                 yield FencingDelayed(role="worse", target=row.target, attempts=len(before), seconds=lost, **support)
 
@@ -64,7 +64,7 @@ def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[A
             continue
         told.add((failure.node, failure.rsc))
         began = find_beginning(store, failure.rsc, "stop", failure.node, failure.ts)
-        if began is not None and failure.ts - began >= SHORTEST_S:
+        if began is not None and failure.ts - began >= MIN_LOST_TIME_S:
             support = cite("logged", failure.events[0], began, failure.node)
             yield StopTimedOut(role="worse", resource=failure.rsc, seconds=failure.ts - began, **support)
 
@@ -73,15 +73,15 @@ def _find_queued_recoveries(store: Store, incident: Incident) -> Iterator[AnyCla
     """Yield the hanging operations of other services: the DC plans anew only when all that it has begun is over."""
     own = [row for row in incident.outages if row.cause == "failed" and row.fenced is None]
     for row in own:
-        if not (row.noticed and row.requested) or row.requested - row.noticed < QUEUED_S:
+        if not (row.noticed and row.requested) or row.requested - row.noticed < NOTABLE_WAIT_S:
             continue
-        since = max(row.noticed + QUEUED_S, row.requested - RESUMED_S)
+        since = max(row.noticed + NOTABLE_WAIT_S, row.requested - RESUMED_START_S)
         for one in find_failures(store):
             is_other = one.timed_out and one.task != "monitor" and strip_instance(one.rsc) != row.resource
             if not (is_other and one.ts and since <= one.ts <= row.requested):
                 continue
             began = find_beginning(store, one.rsc, one.task, one.node, one.ts)
-            if began is not None and began <= row.noticed + RESUMED_S:
+            if began is not None and began <= row.noticed + RESUMED_START_S:
                 values = {"resource": row.resource, "operation": one.task, "first": one.rsc, "time": clock(one.ts)}
                 support = cite("inferred", one.events[0], one.ts, one.node)
                 yield Concluded(role="worse", kind="recovery-queued", values=(*values.items(),), **support)

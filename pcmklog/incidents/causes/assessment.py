@@ -54,7 +54,7 @@ ReadLine = Callable[[int | Line], Evidence | None]
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 CHANGES = (*ACTS, EffectStands, ParameterChanged)
 """The claims whose time is when their state began; others have the time of the line that shows it."""
-STANDING_S = 60.0  # by which a fault precedes an outage, if it did not set that off
+STANDING_FAULT_S = 60.0  # a fault that precedes an outage by more did not trigger the outage
 
 
 # ---------------------------------------------------------------------- the chains
@@ -296,7 +296,9 @@ class Assessment:
 
     def _is_root_older_than_outages(self) -> bool:
         began = min((row.earliest or row.began for row in self.incident.outages), default=None)
-        return began is not None and (self.root.at is None or began - (self.root.until or self.root.at) > STANDING_S)
+        return began is not None and (
+            self.root.at is None or began - (self.root.until or self.root.at) > STANDING_FAULT_S
+        )
 
     def cite_finding(self, finding: Finding, basis: Basis = "logged") -> Found:
         """Return the claim of a finding; of a node that fell silent, only the lines of others are evidence."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, Support, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
@@ -52,8 +52,8 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
     support = cite(basis, change.proof, change.ts, change.node)
     terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
-    since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
-    typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
+    since = min(change.ts - COMMAND_EFFECT_S, change.typed.ts if change.typed else change.ts)
+    typed = read_typed_commands(store, since, change.ts + ROUNDING_S, {change.node})
     typed = [one for one in typed if changes_cluster(one.subject)]
     if change.program:  # a command at that time made the change only if it sets the same attribute
         names = [value.name for value in change.values] if change.is_of_agent else []

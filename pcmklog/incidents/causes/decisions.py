@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged
 from pcmklog.incidents.claims.observed import NoPlace
@@ -21,12 +22,12 @@ from pcmklog.store import Row, Store
 MAX_TOLD, MAX_SHOWN = 8, 2
 MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY, COMMON_PENALTY = 30, 60, 25, 10
 MIN_WAIT_SHARE = 0.33  # of the downtime
-BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
-"""The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
+REACTIONS_UNRECOVERED_S = 180.0  # the same after the last sign of an incident that has no recovery
+REACTIONS_AFTER_S = 5.0  # after the recovery, until which the reactions belong to the incident
+REACTIONS_BEFORE_S = 5.0  # before an incident, from which the cluster's reactions belong to the incident
 ALWAYS_CHOSEN = frozenset(
     {"score", "boolean-op", "first-action", "then-action"}
 )  # options of constraints, of which no value is unusual
-REQUEST_S = 30.0  # from a command to the plan that it asks for
 REQUESTS = frozenset({"standby", "maintenance", "maintenance-mode", "is-managed", "target-role"})
 REQUEST_PREFIXES = ("cli-ban-", "cli-prefer-", "cli-standby-")
 """The options and constraints by which people ask for a stop or a move."""
@@ -108,7 +109,7 @@ def _find_span(incident: Incident) -> tuple[float, float] | None:
         return None
     began = min([incident.began, *(row.began for row in incident.outages)])
     ended = max(incident.ended or began, incident.recovered or began)
-    return began - BEFORE_S, ended + (AFTER_S if incident.recovered else OPEN_S)
+    return began - REACTIONS_BEFORE_S, ended + (REACTIONS_AFTER_S if incident.recovered else REACTIONS_UNRECOVERED_S)
 
 
 def _collect_resources(incident: Incident, findings: Iterable[Finding]) -> set[str]:
@@ -202,7 +203,7 @@ def _is_requested(decision: Decision) -> bool:
 
     def is_new_move(setting: Setting, changed: float | None) -> bool:
         is_move = isinstance(setting, Constraint) and setting.element.startswith(REQUEST_PREFIXES)
-        return is_move and changed is not None and decision.reaction.ts - changed <= REQUEST_S
+        return is_move and changed is not None and decision.reaction.ts - changed <= COMMAND_EFFECT_S
 
     def is_request(setting: Setting) -> bool:
         if isinstance(setting, Constraint):

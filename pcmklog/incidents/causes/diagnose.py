@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import LOSS_DETECTION_S
 from pcmklog.incidents.causes.aggravations import find_aggravations
 from pcmklog.incidents.causes.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
@@ -45,7 +46,6 @@ from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, RuledOut, is_misstep
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.comparisons.collect import Leads
-from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
 from pcmklog.incidents.grouping.incidents import Incident
@@ -534,7 +534,7 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     if subject.is_operation or finding.daemon:
         return True
     lost = list_loss_times(store, finding.node)
-    return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
+    return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOSS_DETECTION_S for ts in lost)
 
 
 def _list_circumstances(store: Store, subject: Subject) -> Iterator[AnyClaim]:

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 
-from pcmklog.incidents.causes.questions import SLACK_S, Case, WhyFailed
+from pcmklog.common.windows import ROUNDING_S
+from pcmklog.incidents.causes.questions import Case, WhyFailed
 from pcmklog.incidents.causes.timeouts import find_interval
 from pcmklog.incidents.causes.utterances import Utterance, list_utterances
 from pcmklog.incidents.claims.base import Support, cite
@@ -140,7 +141,7 @@ class Failure:
         is_monitor = self.operation == "monitor" and self.result
         if not (is_monitor and self.result):
             return None
-        interval_s = find_interval(self.case, self.result) + SLACK_S
+        interval_s = find_interval(self.case, self.result) + ROUNDING_S
         paused = find_maintenance(self.store, self.at - interval_s)  # no monitor runs then
         return (paused.ts if paused else self.at) - interval_s
 

@@ -28,7 +28,7 @@ from pcmklog.state.host.filters.rules import (
     Span,
 )
 
-BRIEF_S = 1.0  # for which a script may shut out everything, before it adds its exceptions
+FIREWALL_RELOAD_S = 1.0  # for which a script may shut out everything, before it adds its exceptions
 Address = IPv4Address | IPv6Address
 
 
@@ -79,7 +79,7 @@ def _judge_run(changes: Sequence[Change], flows: Sequence[_Flow], need: Need, at
     for flow in flows:
         for block in list_blocks([one.edits for one in changes], flow.packet):
             change, (doubter, ender) = changes[block.begin], (changes[place : place + 1] for place in block[1:])
-            if ender and (ender[0].activity == change.activity or ender[0].ts - change.ts < BRIEF_S):
+            if ender and (ender[0].activity == change.activity or ender[0].ts - change.ts < FIREWALL_RELOAD_S):
                 continue
             is_sure = flow.is_sure and block.is_sure and (doubter == ender or doubter[0].ts > at)
             is_named = flow.is_sure and _names_known_part(change, flow.packet)

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
 
 MAX_MAIN_FACTS = 2
 SERIES_S = 30.0  # between two kills of one series
-SAME_MOMENT_S = 2.0
 
 
 def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Finding | None:

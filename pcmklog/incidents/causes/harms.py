@@ -7,10 +7,10 @@ from math import inf
 from typing import cast
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COMMAND_EFFECT_S, LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.incidents.causes.catalogue import explains, get_entry
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.grades import is_symptom
-from pcmklog.incidents.causes.questions import REACTION_S
 from pcmklog.incidents.causes.reach import is_in_any
 from pcmklog.incidents.causes.suspects.installation import find_execution_error
 from pcmklog.incidents.causes.timeouts import find_configured_timeout
@@ -19,7 +19,6 @@ from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Endpoint, Harm, Kind, SharedRun, Success
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import (
     list_daemon_successes,
     list_joins,
@@ -46,10 +45,11 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, parse_int, read_runs
 from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
-DEFAULT_TIMEOUT_S = 20.0
+DEFAULT_OPERATION_TIMEOUT_S = 20.0  # Pacemaker's default
 REJECTED_PACKETS = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid")
 KNET_LINES = ("knet.link_down", "knet.link_up", "knet.mtu_reset", "totem.link_configured")
-NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
+# Within which it shows that a daemon has ended, or stands still.
+DAEMON_FAULT_NOTICED_S = {"run": COMMAND_EFFECT_S, "hang": 180.0}
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
 SIGNALLED = "Main process exited, code=killed"  # systemd: src/core/unit.c
@@ -86,18 +86,18 @@ def describe_lone_start(store: Store, node: str, at: float, peers: Sequence[str]
 
 
 def _list_of_operation(failure: Failure) -> Iterator[Harm]:
-    store, name, at, result = failure.store, failure.name, failure.subject.until - AFTER_S, failure.result
+    store, name, at, result = failure.store, failure.name, failure.subject.until - OUTPUT_DELAY_S, failure.result
     kind: Kind = "stop" if failure.operation == "stop" else "run" if failure.operation == "monitor" else "start"
     successes = list_operation_successes(store, name, "stop" if kind == "stop" else "start")
     unexecuted = find_execution_error(failure)
     errors = [*filter(None, (*failure.errors, unexecuted.text if unexecuted else ""))]
     timed_out = failure.operation if result and result.timed_out else ""
     timeout = find_configured_timeout(failure.case, result, at) if result and kind == "run" else None
-    wait_s = timeout.seconds if timeout else DEFAULT_TIMEOUT_S
+    wait_s = timeout.seconds if timeout else DEFAULT_OPERATION_TIMEOUT_S
     alive = (failure.last_good_monitor or failure.subject.began) - wait_s * bool(timed_out) if kind == "run" else None
     worked = max((one.at for one in successes if one.at < at), default=-inf)
     own = (one for one in find_failures(store) if strip_instance(one.rsc) == name)
-    attempts = [one for one in own if worked < (one.ts or 0.0) <= at + LOOK_BACK_S]
+    attempts = [one for one in own if worked < (one.ts or 0.0) <= at + LEAD_UP_S]
     places = {one.node for one in attempts if one.task == "start"}  # a busy node alone may run into a timeout
     mounts = {one.resource: one for one in failure.mounts if one.resource != name}
     needs = [*(_list_running_needs(failure, at) if alive else ()), *failure.needs, *_list_own_names(failure)]
@@ -158,10 +158,14 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
     """Yield what only a running resource has: its pid files, its address, and the processes of its last start."""
     resource, history = failure.resource, read_change_history(failure.store)
     yield from footprints.list_runtime_needs(resource) if resource else ()
-    kinds = {one.kind for one in (*history.undated, *history.list_between(at - LOOK_BACK_S, at))}
+    kinds = {one.kind for one in (*history.undated, *history.list_between(at - LEAD_UP_S, at))}
     started = max(failure.list_starts(failure.node), default=-inf)
     is_wanted = started > -inf and kinds & {"killed", "frozen", "network-restarted", "network-reloaded", "link-down"}
-    lines = read_lines(failure.store, failure.node, started - REACTION_S, started + AFTER_S) if is_wanted else []
+    lines = (
+        read_lines(failure.store, failure.node, started - COMMAND_EFFECT_S, started + OUTPUT_DELAY_S)
+        if is_wanted
+        else []
+    )
     if resource and resource.software.provides == "address":
         address, wording = resource.provided, resource.software.wordings.get("added", "(?!)")
         added = (
@@ -191,7 +195,7 @@ def _identify_killed(failure: Failure, history: ChangeHistory, new_pids: range) 
     kills = [one for one in changes if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()]
     lines = read_lines(failure.store, failure.node, since, failure.at) if kills else []
     ends = [line.ts for line in lines if line.message.startswith(unit) and SIGNALLED in line.message]
-    timely = {one.target for one in kills for at in ends if -1 <= at - one.ts <= AFTER_S}
+    timely = {one.target for one in kills for at in ends if -1 <= at - one.ts <= OUTPUT_DELAY_S}
     timely |= {one.target for one in kills if is_in_any(one.target, failure.errors)}
     return timely or {one.target for one in kills if parse_int(one.target) in new_pids}
 
@@ -287,7 +291,7 @@ def _list_quorum_device(failure: Failure) -> Iterator[Harm]:
     server = {row.path.rpartition(".")[2]: row.value for row in store.settings("corosync.conf", "quorum.device.net.%")}
     traffic = Need("traffic", f"tcp/{server.get('port', QNETD_PORT)}", server.get("host", ""))
     if first:
-        span = min(first.values()) - REACTION_S, max(first.values())
+        span = min(first.values()) - COMMAND_EFFECT_S, max(first.values())
         yield replace(describe_lost_connection("the quorum device", sorted(first), span, traffic), is_on_each=True)
 
 
@@ -295,8 +299,8 @@ def _list_lone_nodes(failure: Failure) -> Iterator[Harm]:
     """Yield the start of each Corosync that had just come up, and joined nobody."""
     store = failure.store
     for node in (row.name for row in store.table("node")):
-        run, joins = find_last_run(store, node, MESSAGING, failure.at + AFTER_S), list_memberships(store, node)
-        began = run.began if run and run.began and run.began >= failure.at - LOOK_BACK_S else None
+        run, joins = find_last_run(store, node, MESSAGING, failure.at + OUTPUT_DELAY_S), list_memberships(store, node)
+        began = run.began if run and run.began and run.began >= failure.at - LEAD_UP_S else None
         if began and not any(began <= one.at <= max(failure.at, began + LINK_DROP_S) for one in joins):
             harm = _describe_daemon(failure, node, "corosync", "start")
             needs = [*harm.needs, *(Need("firewall", path) for path in footprints.load_footprints()["firewalls"])]
@@ -306,7 +310,7 @@ def _list_lone_nodes(failure: Failure) -> Iterator[Harm]:
 
 def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm:
     store, finding, at = failure.store, failure.finding, failure.at
-    alive = at - NOTICED_S[kind] if kind in NOTICED_S else None
+    alive = at - DAEMON_FAULT_NOTICED_S[kind] if kind in DAEMON_FAULT_NOTICED_S else None
     needs = [*footprints.list_daemon_needs(store, unit, node)]
     is_own = bool(finding.daemon) and daemons.get_family(finding.daemon) == unit
     needs += _list_processes(store, node, finding.daemon if is_own else unit, (alive or at, at))

@@ -11,13 +11,12 @@ from math import inf
 from operator import attrgetter
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S, DIRECT_COMMAND_S, MAX_CHANGE_AGE_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import get_entry
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S
 from pcmklog.incidents.causes.reach import EXECUTED, Hit, Strength, find_hit
 from pcmklog.incidents.causes.rulings import Ruling
 from pcmklog.incidents.claims.base import Ground, Role
 from pcmklog.incidents.failures.harm import Harm, Success
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, End, undoes
 from pcmklog.state.history.repairs import Repair, is_attempt, judge_repair, restores
@@ -32,9 +31,7 @@ if TYPE_CHECKING:
 MAX_SUSPECTS = 3
 LOCAL = ("/etc/", "/usr/", "/lib/", "/run/", "/var/")
 OF_STOPS = ("operation", "unit-written")  # the kinds of changes that a good start does not clear for a stop
-OLDEST_S = 90 * DAY_S
 NEAR_S = 600.0  # a change of this age is judged even if it is older than the last success, for the reader's sake
-SAME_ACT_S = 5.0  # in which the commands of one script follow each other
 REPAIR_S = 180.0  # from a harm to the command that takes back what a boot has ended already
 
 Refutation = Literal[
@@ -81,8 +78,8 @@ def judge_changes(
     `shows_block` says whether the bundle has the firewall rules that a change loaded, and they drop the packets.
     """
     good = harm.find_last_good()
-    since = max(harm.at - OLDEST_S, min(harm.at - NEAR_S, good.at if good else -inf))
-    changes = (*history.undated, *history.list_between(since, harm.at + SLACK_S))
+    since = max(harm.at - MAX_CHANGE_AGE_S, min(harm.at - NEAR_S, good.at if good else -inf))
+    changes = (*history.undated, *history.list_between(since, harm.at + ROUNDING_S))
     acts = ([*own] for _, own in groupby(changes, attrgetter("activity")))
     cuts: Mapping[Change, Cut] = {}
     if harm.kind == "link" and any(one.kind == "filtered" for one in changes):
@@ -101,7 +98,9 @@ def find_repair(
     span = history.list_between(min(failures, default=inf), ended)
     own = [one for one in span if one.value and one.target in names]
     is_only = len(failures) >= min_failures and len({(one.target, one.detail) for one in own}) == 1
-    return own[-1] if is_only and own[-1].ts >= max(ended - REACTION_S, max(failures) - SAME_ACT_S) else None
+    return (
+        own[-1] if is_only and own[-1].ts >= max(ended - COMMAND_EFFECT_S, max(failures) - DIRECT_COMMAND_S) else None
+    )
 
 
 class _Trial:
@@ -199,7 +198,7 @@ class _Trial:
         may_be_delayed = (
             not self.entry.is_sudden or self.entry.delay_s is not None or (harm.kind, hit.need.part) == ("run", "pid")
         )
-        delay_s = (self.entry.delay_s or REACTION_S) if may_be_delayed else 0.0
+        delay_s = (self.entry.delay_s or COMMAND_EFFECT_S) if may_be_delayed else 0.0
         return acted >= harm.alive - delay_s
 
     def _was_not_loaded(self, verdict: Verdict, hit: Hit) -> bool:
@@ -247,7 +246,7 @@ class _Trial:
         if harm.ended == inf:
             return verdict
         if end.at <= harm.ended:
-            is_prompt = harm.kind != "link" or harm.ended - end.at <= REACTION_S  # else a boot may have done it
+            is_prompt = harm.kind != "link" or harm.ended - end.at <= COMMAND_EFFECT_S  # else a boot may have done it
             return verdict._replace(ties=verdict.ties._replace(repaired=end.by is not None and is_prompt))
         is_explained = hit.strength is Strength.FITS or self.history.has_session(self.change.node, harm.at, harm.ended)
         is_renewed = harm.kind == "run" and hit.need.part in ("runtime", "package")  # by the start that followed
@@ -327,7 +326,7 @@ def _is_same_act(one: Verdict, other: Verdict) -> bool:
     first, second = one.change, other.change
     if first.value and second.value:
         return (first.target, first.detail) == (second.target, second.detail)
-    is_together = first.node == second.node and abs(first.ts - second.ts) <= SAME_ACT_S
+    is_together = first.node == second.node and abs(first.ts - second.ts) <= DIRECT_COMMAND_S
     is_alike = first.kind == second.kind or (one.ties.fits and other.ties.fits)
     is_script = is_together and is_alike and not first.activity.is_undated
     return first.target == second.target != ANY or first.activity.subject == second.activity.subject or is_script
@@ -392,13 +391,13 @@ def judge_condition(condition: Condition, harm: Harm) -> Ruling:
     """Return the ruling on a condition: a cause if it fits, and its name, its time or a peer ties it to the harm."""
     since, fits = condition.since, condition.strength is Strength.FITS
     under = [one for one in harm.successes if not condition.nodes or one.node in condition.nodes]
-    is_late = (since or -inf) > harm.at + SLACK_S or condition.until <= harm.at
+    is_late = (since or -inf) > harm.at + ROUNDING_S or condition.until <= harm.at
     is_cleared = since is not None and any(since < one.at < harm.at for one in under)
     is_outlived = not fits and since is None and harm.ended < condition.until
     if is_late or is_cleared or is_outlived:
         return Ruling(None)
     peer = next((one for one in harm.successes if one not in under), None)
-    is_near = since is not None and since >= (harm.alive or harm.at - SAME_ACT_S)
+    is_near = since is not None and since >= (harm.alive or harm.at - DIRECT_COMMAND_S)
     is_first_use = since is not None and harm.kind == "start" and any(one.at < since for one in under)
     ties = Ties(fits=fits, named=condition.is_named, followed=is_near or is_first_use, peer=peer is not None)
     if not (fits and sum(ties) > 1):

@@ -25,7 +25,8 @@ from pcmklog.state.host.logs.lines import read_lines
 
 MAX_CANDIDATES = 4
 MAX_EVIDENCE = 5  # of each finding, that is searched
-BEFORE_S, AFTER_S = 300.0, 5.0  # around the first fault
+KNOWN_PROBLEM_AFTER_S = 5.0  # after the first fault, in which that symptom can still be logged
+KNOWN_PROBLEM_BEFORE_S = 300.0  # before the first fault, in which the symptom of a known problem can explain it
 
 
 def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
@@ -91,7 +92,12 @@ def _list_agent_output(case: Case, root: Finding) -> list[int]:
     """Return the last lines that the agent of the first fault wrote to stderr; there it shows that it does not fit."""
     if root.at is None:
         return []
-    return list_failed_output(case.store, root, root.at - (AFTER_S if root.operation else BEFORE_S), root.at + AFTER_S)
+    return list_failed_output(
+        case.store,
+        root,
+        root.at - (KNOWN_PROBLEM_AFTER_S if root.operation else KNOWN_PROBLEM_BEFORE_S),
+        root.at + KNOWN_PROBLEM_AFTER_S,
+    )
 
 
 def _list_versions(case: Case, chosen: Sequence[Match]) -> Iterator[AnyClaim]:
@@ -126,7 +132,11 @@ def _list_open_lines(case: Case, root: Finding, claims: Sequence[AnyClaim]) -> I
 def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:
     """Yield the lines of a paste that have a symptom, may report trouble, lead up to a fault, and are no evidence."""
     taken = {proof for one in case.by_id.values() for proof in one.evidence}
-    since, until = (-inf, inf) if root.at is None else (root.at - BEFORE_S, (root.until or root.at) + AFTER_S)
+    since, until = (
+        (-inf, inf)
+        if root.at is None
+        else (root.at - KNOWN_PROBLEM_BEFORE_S, (root.until or root.at) + KNOWN_PROBLEM_AFTER_S)
+    )
     for record in (record for match in match_short_input(case.store) for record in match.records):
         is_trouble = record.may_report_trouble or find_exception(record) or _is_own_output(record, root)
         if is_trouble and record.proof not in taken and (record.ts is None or since <= record.ts <= until):

@@ -16,7 +16,7 @@ from pcmklog.words import NOBODY, listing
 SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
 """The entries of the table of commands that read the logs of a node."""
 MAX_NAMED = 2  # files in a sentence
-BESIDE_S = (-420.0, 420.0)  # from a time range, where a log that always reports trouble does so too
+CONTROL_SHIFTS_S = (-420.0, 420.0)  # from a time range, where a log that always reports errors does so too
 HOURS = sorted((half / 2 for half in range(-28, 29) if half), key=lambda hours: (hours % 1, abs(hours)))
 """By which two time zones commonly differ."""
 
@@ -62,7 +62,7 @@ def _describe_shifted_logs(store: Store, subject: Subject, logs: Sequence[Servic
 
     for hours, log in product(HOURS, [log for log in logs if not has_trouble(log, 0.0)]):
         shift = hours * 3600
-        if has_trouble(log, shift) and not any(has_trouble(log, shift + beside) for beside in BESIDE_S):
+        if has_trouble(log, shift) and not any(has_trouble(log, shift + beside) for beside in CONTROL_SHIFTS_S):
             when = f"{abs(hours):g} h {'later' if hours > 0 else 'earlier'}"
             doubt = "it may be written in another time zone than the node's"
             if log.clock.zone is None:

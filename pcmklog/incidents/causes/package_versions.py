@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import MAX_CHANGE_AGE_S
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
@@ -12,7 +13,6 @@ from pcmklog.state.host.actions.packages import Version, read_package_changes, r
 from pcmklog.store import Store
 from pcmklog.words import listing
 
-RECENT_S = 90 * 86400.0
 MAX_CHANGES = 2
 
 
@@ -29,7 +29,7 @@ def list_package_claims(store: Store, names: Sequence[str], node: str, at: float
     yield Concluded(
         role="cause", kind="versions-differ" if peer else "versions", values=values, **cite("logged", proof)
     )
-    changes = read_package_changes(store, until - RECENT_S, until) if at else ()
+    changes = read_package_changes(store, until - MAX_CHANGE_AGE_S, until) if at else ()
     own = sorted((one for one in changes if one.node == node and one.subject in here), key=lambda one: one.ts)
     yield from (cite_activity(one, "before", "inferred") for one in own[-MAX_CHANGES:])
 

@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
@@ -41,9 +42,7 @@ INPUTS = """
 select id, node, path, id in (select source from chunk) as has_text from source
 where path similar to '.*pe-(input|warn|error)-[0-9]+.*' order by id desc
 """
-FIRST = 120.0  # seconds before the first transition of a node in which its reasons may lie
-ANEW = 2.0  # seconds after a plan in which the next one without reasons of its own has the same
-EARLY_S = 1.0  # by which the result of an action may seem to come before its plan
+SAME_REASONS_S = 2.0  # after a plan, in which the next plan without reasons of its own has the same reasons
 NOTHING, NO_RESULT = "nothing to do", "no result in these logs"
 OK, FAILED = "ok", "failed"
 ABORTED = compile_lazily(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
@@ -145,7 +144,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
     times = sorted(one.ts for known in by_node.values() for one in known)
     found = []
     for node, known in by_node.items():
-        begins = [known[0].ts - FIRST, *(one.ts for one in known), float("inf")]
+        begins = [known[0].ts - LEAD_UP_S, *(one.ts for one in known), float("inf")]
         earlier: list[Step] = []
         for n, one in enumerate(known):
             before, after = begins[n], begins[n + 2]
@@ -156,7 +155,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
                 for each in by_hand
                 if last - (each.ts % 1 == 0 < last % 1) < each.ts <= one.ts  # it may have been later in its second
             ]
-            if not why and n and one.ts - known[n - 1].ts < ANEW:
+            if not why and n and one.ts - known[n - 1].ts < SAME_REASONS_S:
                 why = earlier  # planned again before much was done
             earlier = why
             told = {step.text: step for step in sorted(why, key=lambda step: step.ts or 0.0)}
@@ -247,7 +246,7 @@ class _Outcomes:
 
     def _take_result(self, move: Move, task: str, node: str | None, until: float) -> Row | None:
         rows = self._results.get_results(move.resource, node)
-        inside = rows[bisect_left(rows, move.ts - EARLY_S, key=_time) : bisect_right(rows, until, key=_time)]
+        inside = rows[bisect_left(rows, move.ts - ROUNDING_S, key=_time) : bisect_right(rows, until, key=_time)]
         own = [row for row in inside if row.task == task and row.id not in self._used]
         self._used.update(row.id for row in own if row.ts == own[0].ts)
         return own[0] if own else None

@@ -22,10 +22,6 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
-REACTION_S = 30.0
-"""From a command or a change to the scheduler's plan, to the end of a process, or to the loss of a link."""
-SLACK_S = 1.0  # timestamps of whole seconds
-
 
 @dataclass(frozen=True)
 class Case:

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.incidents.causes.log_limits import has_service_log
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import LogSpan, Support, cite
@@ -14,7 +15,6 @@ from pcmklog.model import Finding
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.state.sequences.coverage import LogFile, Span, find_coverage
-from pcmklog.state.sequences.gaps import DELAY_S
 from pcmklog.store import Query, Row, Store, once
 
 KERNEL_TROUBLE = {
@@ -25,7 +25,7 @@ KERNEL_TROUBLE = {
 }
 """What the kernel would have logged, with the kinds of its events."""
 SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
-SLACK_S = 120.0  # a quiet log may have no line for so long
+QUIET_LOG_S = 120.0  # a quiet log may have no line for so long
 KERNEL_SOURCES = Query(
     requires="kernel.*",
     sql="select distinct source from raw_event where daemon = 'kernel'",
@@ -73,7 +73,7 @@ def find_missing_time(store: Store, subject: Subject) -> Span | None:
         return gap.began, gap.until
     end = coverage.find_end(node)
     # A node that went down has nothing more to log, but one on which an operation failed has.
-    return (end, inf) if subject.is_operation and end is not None and end < at - DELAY_S else None
+    return (end, inf) if subject.is_operation and end is not None and end < at - SAME_RESULT_S else None
 
 
 def lacks_logs(store: Store, node: str | None) -> bool:
@@ -125,4 +125,4 @@ def get_log_span(subject: Subject) -> LogSpan:
 def _list_searched(store: Store, subject: Subject) -> list[LogFile]:
     if is_excerpt(store) or find_missing_time(store, subject):
         return []
-    return find_coverage(store).list_files(subject.finding.node, subject.began, SLACK_S)
+    return find_coverage(store).list_files(subject.finding.node, subject.began, QUIET_LOG_S)

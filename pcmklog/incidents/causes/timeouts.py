@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import USUAL_MONITOR_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.failures.subjects import find_beginning
@@ -13,8 +14,7 @@ from pcmklog.state.resources.failures import Failure
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Operation
 
-ASSUMED_INTERVAL_S = 60.0
-EARLY_S = 5.0  # by which a logged run may be shorter than its timeout
+TIMEOUT_SHORTFALL_S = 5.0  # by which a logged run may be shorter than its timeout
 
 
 class Timeout(NamedTuple):
@@ -42,7 +42,7 @@ def find_timeout(case: Case, failure: Failure) -> Timeout | None:
     resource, ended = strip_instance(failure.rsc), failure.ts or 0.0
     began = find_beginning(case.store, resource, failure.task, failure.node, ended) if is_logged else None
     configured = find_configured_timeout(case, failure, failure.ts)
-    if configured and (began is None or configured.seconds <= ended - began + EARLY_S):
+    if configured and (began is None or configured.seconds <= ended - began + TIMEOUT_SHORTFALL_S):
         return configured
     return None if began is None else Timeout(ended - began)
 
@@ -58,7 +58,7 @@ def find_configured_timeout(case: Case, failure: Failure, at: float | None = Non
 def find_interval(case: Case, failure: Failure) -> float:
     """Return for how long a service may have been gone before its monitor failed, in seconds."""
     intervals = (one.interval_ms / 1000 for one in list_configured(case, failure, failure.ts))
-    return max(intervals, default=0) or ASSUMED_INTERVAL_S
+    return max(intervals, default=0) or USUAL_MONITOR_S
 
 
 def list_configured(case: Case, failure: Failure, at: float | None) -> list[Operation]:

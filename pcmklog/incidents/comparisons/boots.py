@@ -3,20 +3,21 @@
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import index_by_time
 from pcmklog.incidents.comparisons.candidates import MAX_LINES, MAX_NODES, shape_of
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import BootDiffers, Lead, NewLine
 from pcmklog.incidents.comparisons.objects import ADDRESS
-from pcmklog.state.host.boots.boot_spans import SLACK_S, BootSpan, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.store import Query, Row, Store
 
 OTHER_ADDRESS, OTHER_UNITS = 6.0, 2.0  # points
-STARTUP_S = 5.0  # after the begin of a node's startup, in which its daemons log their settings
+SETTINGS_LOGGED_S = 5.0  # after the start of a node's startup, in which its daemons log their settings
 ADDRESS_PART = compile_lazily(rb"\.\d{1,3}\.\d{1,3}\.\d")
 FINAL_TARGETS = Query(
     requires="systemd.target_reached",
@@ -65,7 +66,7 @@ def compare_boots(store: Store, node: str, earlier: BootSpan, later: BootSpan) -
 
 
 def _has_final_target(store: Store, node: str, boot: BootSpan) -> bool:
-    return _index_final_targets(store).has(node, boot.began, boot.ended + SLACK_S)
+    return _index_final_targets(store).has(node, boot.began, boot.ended + ROUNDING_S)
 
 
 def _map_started(store: Store, node: str, boot: BootSpan) -> StartedUnits:
@@ -103,5 +104,5 @@ def _pair_startups(store: Store, focus: Focus) -> Iterator[tuple[Row, Row]]:
 
 def _read_startup(store: Store, startup: Row) -> list[LogLine]:
     """Return the first lines of a startup that may have an address, with those of Corosync's own log."""
-    span = startup.began, startup.began + STARTUP_S
+    span = startup.began, startup.began + SETTINGS_LOGGED_S
     return read_lines(store, startup.node, *span, limit=MAX_LINES, skipped_formats=("pacemaker",), having=ADDRESS_PART)

@@ -5,13 +5,13 @@ from math import inf
 from typing import Literal
 
 from pcmklog.common.spans import Span, merge_spans
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.store import Store, once
 
 Occasion = Literal["operation", "shutdown", "first startup", "later startup"]
 """A successful operation of a resource, an orderly shutdown, or a boot or startup of the cluster stack."""
-BOOT_S = 30.0  # after a boot, in which the kernel and the services report their start
-REPORT_S = 3.0  # around a step, in which its programs report
+BOOT_CHATTER_S = 30.0  # after a boot, in which the kernel and the services report their start
 Spans = dict[Literal["operation", "shutdown", "startup"], list[Span]]
 
 
@@ -35,13 +35,17 @@ def _map_spans(store: Store) -> dict[str, Spans]:
         (row for row in store.table("sequence") if None not in (row.began, row.ended)), key=lambda row: row.began
     )
     for row in (row for row in sequences if row.outcome == "complete"):
-        add(row.node, row.kind, (row.began - REPORT_S, row.ended + REPORT_S))
+        add(row.node, row.kind, (row.began - OUTPUT_DELAY_S, row.ended + OUTPUT_DELAY_S))
     for boot in store.table("boot"):
         ends = (
             row.began for row in sequences if row.node == boot.node and row.kind == "shutdown" and row.began > boot.ts
         )
-        add(boot.node, "startup", (boot.ts - REPORT_S, min(boot.ts + BOOT_S, next(ends, inf) - REPORT_S)))
+        add(
+            boot.node,
+            "startup",
+            (boot.ts - OUTPUT_DELAY_S, min(boot.ts + BOOT_CHATTER_S, next(ends, inf) - OUTPUT_DELAY_S)),
+        )
     for (_, node), results in load_results(store).by_place.items():
         for row in (row for row in results if row.ok):
-            add(node, "operation", (row.ts - REPORT_S, row.ts + 1))
+            add(node, "operation", (row.ts - OUTPUT_DELAY_S, row.ts + 1))
     return {node: {kind: merge_spans(found) for kind, found in own.items()} for node, own in spans.items()}

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
 from pcmklog.incidents.comparisons.changes.background import list_background
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, Record, list_later_candidates
@@ -18,7 +19,6 @@ from pcmklog.incidents.comparisons.changes.ranking import (
 )
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead, RelationKind, UnitsChanged
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.actions.job_run import JobRun

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.causes.grades import is_meaning_of_line, is_symptom
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Concluded
@@ -15,7 +16,7 @@ from pcmklog.incidents.comparisons.last_lines import list_lines_of_cut_off_node,
 from pcmklog.incidents.comparisons.lead import LastLine, Lead, UnitsChanged
 from pcmklog.incidents.comparisons.runs import compare_runs, select_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
 from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -126,7 +127,7 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
         return replace(comparison, starting_units=tuple(select_starting_units(store, failed, own_names)))
     # A node that was cut off or fenced went on logging after the failure, so its last lines say nothing about it.
     ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))
-    if last := next((line for line in ends if line.ts <= comparison.at + AFTER_S), None):
+    if last := next((line for line in ends if line.ts <= comparison.at + OUTPUT_DELAY_S), None):
         return replace(comparison, writer="node", last_lines=tuple(list_lines_of_lost_node(store, last)))
     fenced = next((absence.node for absence in report.incident.absences if absence.fenced), None)
     if fenced and failed and failed.kind != "operation":

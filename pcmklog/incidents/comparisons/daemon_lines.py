@@ -8,6 +8,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.incidents.comparisons.busy_times import find_occasion
 from pcmklog.incidents.comparisons.focus import Focus
@@ -17,7 +18,6 @@ from pcmklog.incidents.failures.line_ties import unwrap
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.ingest.shapes.records import DETAIL
 from pcmklog.model import Line
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.shapes import ShapeHistory
 from pcmklog.store import Query, Store

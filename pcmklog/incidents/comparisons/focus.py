@@ -8,6 +8,7 @@ from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.common.spans import Span, merge_spans
+from pcmklog.common.windows import LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
@@ -20,9 +21,9 @@ from pcmklog.state.nodes.absences import Absence
 from pcmklog.store import Row, Store
 
 MAX_FINDINGS, MAX_OUTAGES, MAX_LASTING = 8, 4, 2  # whose times are moments
-BEFORE_S, AFTER_S = 120.0, 3.0  # around a moment, in which every line is read
 LONGEST_UNCERTAINTY_S = 600.0  # between the bounds of an outage's begin
-NEAR_S, DOUBLINGS = 10.0, 10  # nearness ends after so many doublings of that distance
+DOUBLINGS = 10  # nearness ends after so many doublings of that distance
+NEARNESS_UNIT_S = 10.0  # the distance from a failure at which the score for nearness begins to fall
 FOR_OTHER_MOMENT, FOR_OTHER_NODE, JUST_AFTER = 0.85, 0.75, 0.4
 
 
@@ -67,7 +68,7 @@ class Focus:
     @cached_property
     def windows(self) -> list[Span]:
         """The time ranges around the moments, in order."""
-        return merge_spans((moment.began - BEFORE_S, moment.at + AFTER_S) for moment in self.moments)
+        return merge_spans((moment.began - LEAD_UP_S, moment.at + OUTPUT_DELAY_S) for moment in self.moments)
 
     @cached_property
     def since(self) -> float:
@@ -77,7 +78,7 @@ class Focus:
     @cached_property
     def last_symptom(self) -> float:
         """The time after which nothing can be a cause."""
-        return max(moment.at for moment in self.moments) + AFTER_S
+        return max(moment.at for moment in self.moments) + OUTPUT_DELAY_S
 
     def was_well(self, ts: float) -> bool:
         """Return whether a time lies before the first failure, and in no other incident."""
@@ -86,16 +87,16 @@ class Focus:
 
     @cached_property
     def _unquiet(self) -> list[Span]:
-        return merge_spans((began - NEAR_S, ended + NEAR_S) for began, ended in self.troubled)
+        return merge_spans((began - NEARNESS_UNIT_S, ended + NEARNESS_UNIT_S) for began, ended in self.troubled)
 
     def rate_nearness(self, ts: float, node: str | None = None) -> float:
         """Return 1 for what happened in a failure, less for what came before it, and little for what came after."""
         best = 0.0
         for moment in (*self.earlier, *self.moments):
             if ts <= moment.at + 1:
-                nearness = 1 - log2(1 + max(moment.began - ts, 0) / NEAR_S) / DOUBLINGS
+                nearness = 1 - log2(1 + max(moment.began - ts, 0) / NEARNESS_UNIT_S) / DOUBLINGS
             else:
-                nearness = JUST_AFTER / (1 + (ts - moment.at) / NEAR_S)
+                nearness = JUST_AFTER / (1 + (ts - moment.at) / NEARNESS_UNIT_S)
             nearness *= FOR_OTHER_NODE if node and moment.node not in (None, node) else 1
             best = max(best, nearness * (1 if abs(moment.at - self.onset) <= 1 else FOR_OTHER_MOMENT))
         return best
@@ -117,7 +118,7 @@ def focus_on_incident(
     failed = dict.fromkeys(strip_instance(name) for finding in chosen for name in finding.resources)
     focus = Focus(
         tuple(ordered),
-        max(incident.recovered or incident.ended or 0.0, ordered[-1].at) + AFTER_S,
+        max(incident.recovered or incident.ended or 0.0, ordered[-1].at) + OUTPUT_DELAY_S,
         frozenset((*incident.nodes, *filter(None, (finding.node for finding in lasting)))),
         (*chosen, *lasting),
         tuple(subject for subject in subjects if subject.is_operation or subject.finding.daemon),
@@ -183,7 +184,10 @@ def focus_on_span(
 ) -> Focus:
     """Return the focus on a time range, whose middle counts most; the `findings` have no time of their own."""
     middle = (since + until) / 2
-    moments = Moment(middle, middle), Moment(min(since + BEFORE_S, middle + 2), max(middle + 2, until - AFTER_S))
+    moments = (
+        Moment(middle, middle),
+        Moment(min(since + LEAD_UP_S, middle + 2), max(middle + 2, until - OUTPUT_DELAY_S)),
+    )
     nodes = frozenset(filter(None, (node for finding in findings for node in (finding.node, *finding.nodes))))
     resources = tuple(dict.fromkeys(name for finding in findings for name in finding.resources))
     troubled = tuple(span for span in _list_spans(incidents) if span[1] < since)
@@ -192,6 +196,6 @@ def focus_on_span(
 
 def _locate_failure(subject: Subject) -> Moment:
     finding = subject.finding
-    at = subject.until - AFTER_S if is_operation(finding) else finding.at or subject.until
+    at = subject.until - OUTPUT_DELAY_S if is_operation(finding) else finding.at or subject.until
     has_run = is_operation(finding) and finding.operation != "monitor"
     return Moment(min(subject.began, at) if has_run else at, at, finding.node)

@@ -6,11 +6,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LAST_MOMENTS_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.new import BOOT_MARKS
 from pcmklog.incidents.comparisons.similarity import find_other_value, list_message_words, measure_similarity
 from pcmklog.incidents.failures.concern import RELAYED_TASK, Concern
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, is_of_cluster
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning
+from pcmklog.incidents.failures.subjects import Subject, find_beginning
 from pcmklog.incidents.failures.tied_lines import is_fatal, read_tied_lines, reports_trouble
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -23,8 +24,6 @@ MAX_AGENT_LINES = 3  # next to lines of the program, which a talkative agent wou
 MAX_FINAL_LINES = 3  # of a lost node, whatever they say
 MAX_CONTEXT = 2  # usual lines before the first new one
 MAX_COMPARED = 200  # different messages of each run
-ROUNDING_S = 1.0  # some logs have whole seconds
-LAST_MOMENTS_S = 10.0  # before the last line of a lost node
 MENTIONED_PID = compile_lazily(r"\bpid[ =:]{1,2}(\d+)\b", re.IGNORECASE)
 STOP_BEGINS = compile_lazily(r"Running stop |Stopping ")
 UNIT_RESULT = compile_lazily(
@@ -56,7 +55,7 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
         lines = read_run(store, subject, finding.node or "", subject.since, subject.until)
         # A daemon is respawned at once, and the lines of its successor say nothing about the failure.  An earlier line
         # with another PID is no such sign, because Corosync forks during its startup.
-        earlier = {line.pid for line in lines if line.ts < int(subject.until - AFTER_S)}
+        earlier = {line.pid for line in lines if line.ts < int(subject.until - OUTPUT_DELAY_S)}
         own = {finding.pid, None, *earlier}
         return [line for line in lines if finding.pid is None or line.program != finding.daemon or line.pid in own]
     lines = [line for line in _select_own(Concern(store, subject).list_lines()) if not _is_of_probe(line, subject)]
@@ -70,7 +69,7 @@ def _is_of_probe(line: LogLine, subject: Subject) -> bool:
 
 def _drop_recovery(store: Store, subject: Subject, lines: Sequence[LogLine]) -> list[LogLine]:
     """Return the lines without those of the stop with which the cluster answered the failure."""
-    finding, failed = subject.finding, subject.until - AFTER_S
+    finding, failed = subject.finding, subject.until - OUTPUT_DELAY_S
     stop = find_beginning(store, strip_instance(finding.resources[0]), "stop", finding.node, subject.until)
     has_stopped, kept = False, []
     for line in lines:
@@ -95,7 +94,7 @@ def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
 
 def list_lines_of_cut_off_node(store: Store, node: str, at: float) -> list[ComparedLine]:
     """Return what programs other than the cluster and systemd logged on a node around the loss of contact."""
-    lines = read_lines(store, node, at - LAST_MOMENTS_S, at + AFTER_S)
+    lines = read_lines(store, node, at - LAST_MOMENTS_S, at + OUTPUT_DELAY_S)
     others = [line for line in lines if line.node and not (is_of_cluster(line) or is_kind(line.program, "supervisors"))]
     return select_last_lines(others)
 

@@ -4,7 +4,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import lru_cache
 from math import inf
 
-from pcmklog.incidents.comparisons.busy_times import BOOT_S, find_occasion
+from pcmklog.common.windows import SAME_ATTEMPT_S
+from pcmklog.incidents.comparisons.busy_times import BOOT_CHATTER_S, find_occasion
 from pcmklog.incidents.comparisons.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.focus import Focus
@@ -27,7 +28,7 @@ BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0,
 NEW_AT_STARTUP, COINCIDENCE, OF_BYSTANDER = 2.0, 3.0, 0.6
 OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
 LEAST, SYMPTOM = 2.5, 3.5  # the second is the least for a rare line that proves a finding
-SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
+MAX_COMPANIONS = 2
 MAX_COMPARED = 50  # leads of one second; a flood would cost its square
 MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
@@ -84,7 +85,7 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
         points *= WITHOUT_TROUBLE * (OF_SYSTEMD if line.program.startswith("systemd") and not found else 1)
     if occasion not in (None, "later startup") and not (is_trouble and _is_in_failure(focus, line)):
         points *= AT_START_OR_STOP
-    is_widespread = rarity.peers and focus.was_well((rarity.first or line.ts) + BOOT_S)
+    is_widespread = rarity.peers and focus.was_well((rarity.first or line.ts) + BOOT_CHATTER_S)
     if not found and (is_widespread or is_kind(line.program, "bystanders")) and not line.program.startswith("systemd"):
         points *= OF_BYSTANDER
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
@@ -158,7 +159,7 @@ def _is_repeated(message: str, others: Collection[str]) -> bool:
 def _is_same_burst(lead: Lead, line: LogLine) -> bool:
     first = _get_line(lead)
     return (
-        first.program == line.program and abs(first.ts - line.ts) <= SAME_BURST_S and len(lead.lines) < MAX_COMPANIONS
+        first.program == line.program and abs(first.ts - line.ts) <= SAME_ATTEMPT_S and len(lead.lines) < MAX_COMPANIONS
     )
 
 

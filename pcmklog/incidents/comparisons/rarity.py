@@ -5,17 +5,18 @@ from collections.abc import Hashable, Iterable, Sequence
 from math import inf, log2
 from typing import NamedTuple
 
-from pcmklog.incidents.comparisons.busy_times import BOOT_S, find_occasion
+from pcmklog.common.windows import DAY_S
+from pcmklog.incidents.comparisons.busy_times import BOOT_CHATTER_S, find_occasion
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.host.logs.shapes import ShapeHistory
 from pcmklog.store import Store
 
 # What is left of a line's points.
 SEEN_BEFORE, SEEN_ON_OTHER_DAYS, ON_PEERS, STEADY, WHEN_ALL_WAS_WELL = 0.8, 0.4, 0.85, 0.25, 0.3
-SHORT_S, DOUBLINGS = 600.0, 10  # logs cover weeks after so many doublings of that time
+DOUBLINGS = 10  # logs cover weeks after so many doublings of that time
+RARITY_UNIT_S = 600.0  # the time without a message from which its rarity begins to be certain
 
 
 class Rarity(NamedTuple):
@@ -53,7 +54,7 @@ class Histories:
             key, begin = (history.node, history.program), begins.get(history.first_line.source, history.first_ts)
             self._log_begins[key] = min(begin, self._log_begins.get(key, inf))
         quiet = focus.onset - min(self._log_begins.values(), default=inf)
-        self._certainty = min(log2(max(quiet / SHORT_S, 1)) / DOUBLINGS, 1)
+        self._certainty = min(log2(max(quiet / RARITY_UNIT_S, 1)) / DOUBLINGS, 1)
 
     def rate(self, node: str | None, program: str, shape: Hashable) -> Rarity:
         """Return the rarity of a shape on a node.  Somebody chose the lines of an excerpt, so none is usual there."""
@@ -78,7 +79,7 @@ class Histories:
         if any(routine.is_steady(history).is_yes for routine, history in pairs):
             return STEADY
         before = [history for history in alike if self._focus.was_well(history.first_ts)]
-        is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_S for history in alike)
+        is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_CHATTER_S for history in alike)
         occasions = {find_occasion(self._store, history.node, history.first_ts) for history in before}
         if is_repeated and occasions - {None, "later startup"}:
             return WHEN_ALL_WAS_WELL

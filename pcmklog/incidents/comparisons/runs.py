@@ -3,18 +3,13 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion
-from pcmklog.incidents.comparisons.last_lines import (
-    ROUNDING_S,
-    pair_other_values,
-    read_failed_run,
-    read_run,
-    select_last_lines,
-)
+from pcmklog.incidents.comparisons.last_lines import pair_other_values, read_failed_run, read_run, select_last_lines
 from pcmklog.incidents.comparisons.objects import load_lead_pattern
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_false_starts
+from pcmklog.incidents.failures.subjects import Subject, find_beginning, find_false_starts
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.actions.packages import read_versions
@@ -39,7 +34,7 @@ def compare_runs(store: Store, comparison: Comparison, subject: Subject, relatio
         lines, good = good, []
     elif run is None or not run.operation:
         lines = _drop_old_routine(lines, subject)
-    node, at = subject.finding.node or "", subject.until - AFTER_S
+    node, at = subject.finding.node or "", subject.until - OUTPUT_DELAY_S
     return replace(
         comparison,
         writer="operation" if subject.is_operation else "daemon",
@@ -86,7 +81,7 @@ def _find_running_time(subject: Subject, comparison: Comparison) -> GoodRun | No
 
 def _find_good_startup(store: Store, subject: Subject) -> GoodRun | None:
     """Return the last complete startup before a daemon failed to start, or the time in which the daemon ran."""
-    node, at = subject.finding.node or "", subject.until - AFTER_S
+    node, at = subject.finding.node or "", subject.until - OUTPUT_DELAY_S
     startups = [row for row in store.table("sequence") if row.kind == "startup" and row.began is not None]
     own = [row for row in startups if row.node == node and row.began <= at + ROUNDING_S]
     if not own or max(own, key=lambda row: row.began).outcome == "complete":

@@ -3,6 +3,7 @@
 from collections.abc import Container, Iterator, Sequence
 from itertools import islice
 
+from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.last_lines import only_repeats_result
@@ -10,7 +11,7 @@ from pcmklog.incidents.comparisons.lead import Lead, NewLine, UnitsChanged
 from pcmklog.incidents.comparisons.objects import load_lead_pattern
 from pcmklog.incidents.comparisons.similarity import list_message_words
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
-from pcmklog.incidents.failures.subjects import AFTER_S, JUST_BEFORE_S
+from pcmklog.incidents.failures.subjects import ASSUMED_OPERATION_S
 from pcmklog.incidents.failures.successes import FENCING
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.job_run import JobRun
@@ -18,7 +19,6 @@ from pcmklog.state.host.logs.lines import LogLine
 
 MAX_CHANGES, MAX_DIFFERENCES, MAX_NEW_LINES = 3, 2, 3
 LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0  # points
-SAME_SECOND_S = 1.0
 TYPING_S = 15.0  # from a command to its change of the CIB
 NEAR_BEFORE_S, NEAR_AFTER_S = 60.0, 30.0  # around a failure, in which a line needs no name in common with the failure
 
@@ -42,8 +42,8 @@ def _precedes_failure(lead: Lead, comparison: Comparison) -> bool:
     if lead.at is None:
         return True
     if isinstance(lead.subject, UnitsChanged) and not (lead.change and lead.change.is_linked):
-        return lead.at < comparison.at - SAME_SECOND_S  # in that second, the recovery already stops units
-    return lead.at <= comparison.at + SAME_SECOND_S
+        return lead.at < comparison.at - ROUNDING_S  # in that second, the recovery already stops units
+    return lead.at <= comparison.at + ROUNDING_S
 
 
 def _is_trigger(lead: Lead, triggers: Sequence[float]) -> bool:
@@ -62,7 +62,9 @@ def _may_matter(lead: Lead, comparison: Comparison) -> bool:
         return lead.relations[0].kind != "failed"  # that is the failure itself
     if change.is_linked:
         return True
-    is_over = isinstance(subject, JobRun) and subject.ended is not None and subject.ended < comparison.at - AFTER_S
+    is_over = (
+        isinstance(subject, JobRun) and subject.ended is not None and subject.ended < comparison.at - OUTPUT_DELAY_S
+    )
     return not is_over and (change.link.kind != "none" or not lead.is_routine)
 
 
@@ -122,10 +124,10 @@ def _is_effect(line: LogLine, comparison: Comparison) -> bool:
     failed = comparison.failed
     if failed and failed.kind == "operation":
         return failed.operation != FENCING
-    has_last_words = any(one.line.ts > comparison.at - AFTER_S for one in comparison.last_lines)
+    has_last_words = any(one.line.ts > comparison.at - OUTPUT_DELAY_S for one in comparison.last_lines)
     if failed and failed.kind == "startup" and has_last_words:  # the other daemons only lose their connections
-        return line.ts > comparison.at - SAME_SECOND_S
-    return line.ts > comparison.at + SAME_SECOND_S
+        return line.ts > comparison.at - ROUNDING_S
+    return line.ts > comparison.at + ROUNDING_S
 
 
 def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
@@ -133,9 +135,9 @@ def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
     failed, success = comparison.failed, comparison.success
     is_own = any(relation.kind == "failed" for relation in lead.relations)
     if AGENT.fullmatch(line.program):
-        if line.ts < comparison.at - JUST_BEFORE_S:  # agents report many errors in probes that go well
+        if line.ts < comparison.at - ASSUMED_OPERATION_S:  # agents report many errors in probes that go well
             return False
-        is_in_run = failed is not None and line.node == failed.node and line.ts <= comparison.at + AFTER_S
+        is_in_run = failed is not None and line.node == failed.node and line.ts <= comparison.at + OUTPUT_DELAY_S
         return not (is_own and is_in_run and comparison.last_lines)
     if failed and failed.kind == "operation" and line.node != failed.node:
         return isinstance(lead.subject, NewLine) and lead.subject.is_trouble

@@ -11,15 +11,15 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LONGEST_SEARCH_S, OUTPUT_DELAY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.failures.agent_lines import is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, load_vocabulary, read_tied_range
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, is_failed_launch, is_unrun_command
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_false_starts, load_results
+from pcmklog.incidents.failures.subjects import Subject, find_beginning, find_false_starts, load_results
 from pcmklog.incidents.failures.tied_lines import (
     ERROR_LEVELS,
     LAGGING_S,
     ROUTINE_LEVELS,
-    SAME_BOOT_S,
     is_fatal,
     is_of_run,
     is_warning,
@@ -37,13 +37,13 @@ from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.resources.agent_output import find_first_error
 from pcmklog.state.resources.complaints import is_from_success
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.operations import ROUNDING_S, select_operations
+from pcmklog.state.resources.operations import select_operations
 from pcmklog.store import Store
 
 QUIET_S = 900.0
 JITTER_S = 0.005  # by which two programs that log with fractions of a second may overtake each other
 MONITOR_PAUSE_S = 3.0  # the least time without a line between two runs of a recurring monitor
-MAX_OUTPUT, USUAL_S = 400, 7 * 86400.0
+MAX_OUTPUT = 400
 OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
 RESULTS = "stage = 'result' and kind <> 'resource.cancelled' and resource = ? and node = ? and ts between ? and ?"
 RELAYED_TASK = compile_lazily(r"_(?P<task>start|stop|monitor|[a-z]+mote)_(?P<interval>\d+)$")
@@ -90,8 +90,8 @@ class Concern:
     def __init__(self, store: Store, subject: Subject, troubled: Sequence[float] = ()) -> None:
         self.subject, self._store, self._troubled = subject, store, troubled
         self.ties, self._tied = read_tied_lines(store, subject)
-        self._finding, self._failed = subject.finding, subject.until - AFTER_S
-        self._span = subject.since - LAGGING_S, subject.until + AFTER_S
+        self._finding, self._failed = subject.finding, subject.until - OUTPUT_DELAY_S
+        self._span = subject.since - LAGGING_S, subject.until + OUTPUT_DELAY_S
         self._resource = strip_instance(self._finding.resources[0]) if subject.is_operation else ""
 
     def list_lines(self) -> list[tuple[LogLine, Tie]]:
@@ -370,7 +370,7 @@ class Concern:
         """Yield the lines of the time before, if no fault was there, and those of the peers of a daemon or a node."""
         store, subject, node = self._store, self.subject, self._finding.node
         since = subject.since - QUIET_S
-        before = max(subject.since, min(subject.since + SAME_BOOT_S, self._finding.at or 0.0))
+        before = max(subject.since, min(subject.since + SAME_MOMENT_S, self._finding.at or 0.0))
         if not any(since <= at < before for at in self._troubled):  # else the fault may have been there already
             yield from read_lines(store, node, since, subject.since)
         if node and not subject.is_operation:  # an operation may fail on the peers for the same reason
@@ -390,7 +390,7 @@ def list_failed_output(store: Store, finding: Finding, since: float, until: floa
     names = sorted({*map(strip_instance, finding.resources)})
     if not (names and store.has("process.said")):
         return []
-    rows = select_operations(store, OUTPUT, names, until - USUAL_S, until)
+    rows = select_operations(store, OUTPUT, names, until - LONGEST_SEARCH_S, until)
     own = [*store.known([row.event for row in rows if finding.node in (None, row.node)][-MAX_OUTPUT:]).values()]
     usual = {one.fields.get("text") for one in own if finding.operation and is_from_success(store, one)}
     return sorted(one.id for one in own if (one.ts or 0.0) >= since and one.fields.get("text") not in usual)

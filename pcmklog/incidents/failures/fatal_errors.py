@@ -7,19 +7,14 @@ this process or a good startup has survived does not count.
 from collections.abc import Collection, Iterator, Sequence
 from itertools import takewhile
 
+from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S
 from pcmklog.incidents.failures.line_ties import load_vocabulary, unwrap
-from pcmklog.incidents.failures.subjects import LOOK_BACK_S
 from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS, reports_trouble
 from pcmklog.model import Event, Finding
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.known.lines import resolve_proof
-from pcmklog.state.divergence.exits import (
-    ROUNDING_S,
-    DaemonExit,
-    find_error_exit,
-    select_process,
-)
+from pcmklog.state.divergence.exits import DaemonExit, find_error_exit, select_process
 from pcmklog.state.divergence.readings import GIVING_UP_S
 from pcmklog.state.divergence.troubles import mask_numbers, read_usual_shapes
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
@@ -49,8 +44,8 @@ def list_fatal_errors(store: Store, finding: Finding) -> list[LogLine]:
     events = store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
     if finding.resources or (end := find_error_exit(event for event in events if event.node == finding.node)) is None:
         return []
-    boots = list_boot_spans(store, finding.node or "", end.at - LOOK_BACK_S)
-    since = max([end.at - LOOK_BACK_S, *(boot.began for boot in boots if boot.began < end.at - ROUNDING_S)])
+    boots = list_boot_spans(store, finding.node or "", end.at - LEAD_UP_S)
+    since = max([end.at - LEAD_UP_S, *(boot.began for boot in boots if boot.began < end.at - ROUNDING_S)])
     own = _select_process(read_lines(store, finding.node, since, end.at + ROUNDING_S), end)
     last = [line for line in own if line.ts >= end.at - GIVING_UP_S]
     before = [*takewhile(lambda line: not load_vocabulary("closing").search(line.message), last)]

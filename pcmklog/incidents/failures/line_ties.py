@@ -8,6 +8,7 @@ from math import inf
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LOSS_DETECTION_S, ROUNDING_S
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.parsers import daemons
@@ -20,8 +21,6 @@ from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.store import Store
 
 CLUSTER_FAMILIES = frozenset({"pacemaker", "corosync", "cman", "heartbeat", "sbd"})
-LOST_WITHIN_S = 120.0  # after a node's last line, within which its peers notice the loss
-EXIT_S = 1.0  # from the last line of a process to systemd's report of its exit
 COMMON_STEMS = frozenset({"master", "slave", "main", "data", "cluster", "resource", "node", "daemon", "start", "stop"})
 """Words in the names of resources and programs that say nothing about the software."""
 AGENT_PREFIX = compile_lazily(r"(?:ocf-exit-reason:|\d{4}-\d\d-\d\d[ T][\d:.,]+ (?:[A-Z]+: )?(?:\d+ +)?)")
@@ -170,7 +169,12 @@ class TieFinder:
         for line in lines:
             if not is_kind(line.program, "supervisors"):
                 last = line
-            elif last and line.ts - last.ts <= EXIT_S and PROCESS_EXITED.search(line.message) and self._is_named(line):
+            elif (
+                last
+                and line.ts - last.ts <= ROUNDING_S
+                and PROCESS_EXITED.search(line.message)
+                and self._is_named(line)
+            ):
                 found.add((last.program, last.pid))
         return found - {(line.program, line.pid) for line in lines if line.ts < self._subject.began}
 
@@ -236,7 +240,7 @@ def _compile_names(names: Iterable[str]) -> re.Pattern[str]:
 
 
 def _is_node_lost(store: Store, subject: Subject) -> bool:
-    return any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in _list_ends(store, subject))
+    return any(subject.since <= ts <= subject.until + LOSS_DETECTION_S for ts in _list_ends(store, subject))
 
 
 def _list_ends(store: Store, subject: Subject) -> Iterator[float]:

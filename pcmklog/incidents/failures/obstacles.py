@@ -4,8 +4,9 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.failures.obstacle import Obstacle
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import STORAGE, find_software
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
 NOT_ACTIVE = compile_lazily(r"\binactive\b|\bnot running\b")
-SETTLED_S = 30.0  # after a result, in which the units that were starting may still fail
+STARTING_UNITS_S = 30.0  # after a result, in which the units that were starting may still fail
 
 
 def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> Iterator[Obstacle]:
@@ -36,7 +37,7 @@ def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequ
 
 def _list_link_changes(store: Store, subject: Subject) -> Iterator[Obstacle]:
     """Yield the last interface whose link went down or came back while an operation hung."""
-    finding, until = subject.finding, subject.until - AFTER_S
+    finding, until = subject.finding, subject.until - OUTPUT_DELAY_S
     own = (row for row in find_failures(store) if row.timed_out and not {*row.events}.isdisjoint(finding.evidence))
     if (result := next(own, None)) is None:
         return
@@ -51,7 +52,7 @@ def _list_link_changes(store: Store, subject: Subject) -> Iterator[Obstacle]:
 
 def _list_waits(store: Store, cib: Cib | None, subject: Subject) -> Iterator[Obstacle]:
     """Yield that Pacemaker took a unit for failed which systemd had not yet begun to start."""
-    finding, judged = subject.finding, subject.until - AFTER_S
+    finding, judged = subject.finding, subject.until - OUTPUT_DELAY_S
     name = strip_instance(finding.resources[0])
     results = (row for row in find_failures(store) if not {*row.events}.isdisjoint(finding.evidence))
     is_unit = cib and name in cib.resources and cib.resources[name].agent.startswith(("systemd:", "service:"))
@@ -61,7 +62,7 @@ def _list_waits(store: Store, cib: Cib | None, subject: Subject) -> Iterator[Obs
 
     unit = next(iter(map_units(store).get(name, ())), "")
     skipped = (event.text for event in store.events("unit.condition_failed", node=finding.node))
-    changes = read_unit_changes(store, finding.node, subject.began, judged + SETTLED_S, with_mounts=True)
+    changes = read_unit_changes(store, finding.node, subject.began, judged + STARTING_UNITS_S, with_mounts=True)
     if unit and not any(unit in text for text in skipped) and (awaited := list_awaited_units(changes, unit, judged)):
         values = {"resource": name, "unit": unit, "units": listing(change.name for change in awaited)}
         is_started = any(change.unit == unit and change.action == "starting" for change in changes)

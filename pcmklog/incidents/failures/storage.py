@@ -5,9 +5,10 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.failures.missing_storage import list_absences
 from pcmklog.incidents.failures.obstacle import Obstacle
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
+from pcmklog.incidents.failures.subjects import Subject, load_results
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import list_wordings
 from pcmklog.parsers.user_patterns import compile_pattern
@@ -43,7 +44,7 @@ class StorageFailure:
 
     def __init__(self, store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> None:
         self.store, self.cib, self.subject, finding = store, cib, subject, subject.finding
-        self.node, self.began, self.ended = finding.node or "", subject.began, subject.until - AFTER_S
+        self.node, self.began, self.ended = finding.node or "", subject.began, subject.until - OUTPUT_DELAY_S
         self.resource = strip_instance(finding.resources[0]) if subject.is_operation else ""
         results = [row for row in find_failures(store) if not {*row.events}.isdisjoint(finding.evidence)]
         self.said = "\n".join((*errors, *(row.reason for row in results)))

@@ -7,6 +7,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding
@@ -19,9 +20,7 @@ from pcmklog.store import Query, Store, once
 
 BLOCKING = ("start", "promote")
 """Operations whose failure keeps the resource off the node until it is cleaned up."""
-LOOK_BACK_S = 120.0  # how long before a failure lines are ranked, unless a line says when its operation began
-JUST_BEFORE_S = 30.0  # what counts as its run where no line says when it began
-AFTER_S = 3.0  # the result may be logged before the last output
+ASSUMED_OPERATION_S = 30.0  # that an operation is taken to have run if no line says when it began
 LONGEST_RUN_S = 3600.0
 FIRST_MONITOR_S = 3.0  # from a start to the result of the monitor that follows it directly
 GOOD_RUNS = 2
@@ -104,13 +103,13 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
     if at is None:
         return None
     if not is_operation(finding):
-        until = min(finding.until or at, at + LOOK_BACK_S) if not finding.daemon else at
-        return Subject(finding, at - LOOK_BACK_S, at - JUST_BEFORE_S, until + AFTER_S)
+        until = min(finding.until or at, at + LEAD_UP_S) if not finding.daemon else at
+        return Subject(finding, at - LEAD_UP_S, at - ASSUMED_OPERATION_S, until + OUTPUT_DELAY_S)
     resource, task = strip_instance(finding.resources[0]), finding.operation
     recurring = task == "monitor"  # only its first run is logged
     at = _find_failure(store, resource, task, finding.node, at)
     began = None if recurring else find_beginning(store, resource, task, finding.node, at)
-    since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)
+    since, began = (at - LEAD_UP_S, at - ASSUMED_OPERATION_S) if began is None else (began - 1, began - 1)
     if recurring:  # what was logged before the last good start is about another process
         starts = read_service_history(store).list_successes(resource, "start")
         started = max((row.ts for row in starts if row.node == finding.node and row.ts < at), default=since)
@@ -122,7 +121,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         finding,
         since,
         began,
-        at + AFTER_S,
+        at + OUTPUT_DELAY_S,
         frozenset(stem for name in (agent, resource) for stem in find_stems(name)),
         frozenset({resource, *places}),
         tuple(_find_good_runs(store, resource, "start" if recurring else task, at)),
@@ -160,7 +159,7 @@ def _find_failure(store: Store, resource: str, task: str, node: str | None, at: 
     """Return when an operation failed; a finding may begin earlier, with what led to it."""
     runs = [row for row in load_results(store).by_place.get((resource, node or ""), ()) if row.task == task]
     last = next((row for row in reversed(runs) if row.ts <= at), None)
-    failures = (row.ts for row in runs if not row.ok and at <= row.ts <= at + LOOK_BACK_S)
+    failures = (row.ts for row in runs if not row.ok and at <= row.ts <= at + LEAD_UP_S)
     return next(failures, at) if last is None or last.ok else at
 
 

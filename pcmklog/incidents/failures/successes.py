@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import PROBATION_S, REPORT_RESOLUTION_S
 from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.harm import Kind, Success
@@ -22,16 +23,14 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
-from pcmklog.state.sequences.failed_starts import SAME_ATTEMPT_S
+from pcmklog.state.sequences.failed_starts import EARLY_EXIT_S
 from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Row, Store
 
-SETTLED_S = 30.0  # from a start to the monitor or the fault that shows that it was not good
 MIN_FLAPS = 2
 FENCING = "fencing"  # the operation of a fence device; its `resource` is the target
 MAX_INPUTS = 12  # scheduler inputs that are searched for a success from before the logs
 RECORDED_OPERATION = compile_lazily(r"<lrm_rsc_op\s([^>]*)>")
-SAME_EVENT_S = 0.001
 
 
 def list_failures(
@@ -128,7 +127,9 @@ def _list_logged(store: Store, failed: Failed, findings: Sequence[Finding]) -> I
 
 
 def _find_event(store: Store, node: str, at: float) -> int | None:
-    events = store.events_where("node = ? and ts between ? and ?", node, at - SAME_EVENT_S, at + SAME_EVENT_S)
+    events = store.events_where(
+        "node = ? and ts between ? and ?", node, at - REPORT_RESOLUTION_S, at + REPORT_RESOLUTION_S
+    )
     return next((event.id for event in events), None)
 
 
@@ -175,9 +176,9 @@ def _drop_flapping(store: Store, name: str, starts: Sequence[Row]) -> Sequence[R
 
     def has_failed(row: Row) -> bool:
         place = bisect_left(failures, row.ts)
-        return place < len(failures) and failures[place] - row.ts <= SETTLED_S
+        return place < len(failures) and failures[place] - row.ts <= PROBATION_S
 
-    if held and not has_failed(ordered[-1]) and not find_coverage(store).covers(ordered[-1].ts, SETTLED_S):
+    if held and not has_failed(ordered[-1]) and not find_coverage(store).covers(ordered[-1].ts, PROBATION_S):
         held -= 1  # the logs end too soon to tell
     judged = held
     while held > 1 and has_failed(ordered[held - 1]):
@@ -204,7 +205,7 @@ def list_daemon_successes(store: Store, unit: str, kind: Kind, findings: Iterabl
     return [
         one
         for one in found
-        if not any(node == one.node and -SAME_ATTEMPT_S <= at - one.at <= SETTLED_S for node, at in faults)
+        if not any(node == one.node and -EARLY_EXIT_S <= at - one.at <= PROBATION_S for node, at in faults)
     ]
 
 
@@ -254,5 +255,5 @@ def _list_good_unit_starts(store: Store, unit: str) -> list[UnitChange]:
         start
         for start in own
         if start.action == "started"
-        and not any(end.node == start.node and 0 <= end.ts - start.ts <= SAME_ATTEMPT_S for end in failed)
+        and not any(end.node == start.node and 0 <= end.ts - start.ts <= EARLY_EXIT_S for end in failed)
     ]

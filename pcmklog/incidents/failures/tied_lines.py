@@ -6,6 +6,7 @@ from functools import cache, lru_cache
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S, SURVIVAL_S
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.line_ties import (
     AGENT,
@@ -35,9 +36,7 @@ from pcmklog.state.status.pasted import drop_status_lines
 from pcmklog.store import Store
 
 MAX_UNSPLIT = 3  # records in one line of an agent
-SAME_BOOT_S = 2.0  # after the last event of a boot, in which other programs may still have logged
 LAGGING_S = 1.01  # a line of the failure may have the next whole second
-SURVIVED_S = 10.0  # for which a process has repeated an error that is not fatal
 KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
@@ -129,7 +128,7 @@ def _select_daemon_errors(store: Store, finding: Finding, lines: Iterable[LogLin
         return
     stated = [event.text for event in store.known([at for at in finding.evidence[:1] if isinstance(at, int)]).values()]
     first = {(line.pid, shape_line(line)): line.ts for line in reversed(own)}
-    lasting = {shape_line(line) for line in own if line.ts - first[line.pid, shape_line(line)] > SURVIVED_S}
+    lasting = {shape_line(line) for line in own if line.ts - first[line.pid, shape_line(line)] > SURVIVAL_S}
     ended: set[int | None] = set()
     for line in own:
         if load_vocabulary("closing").search(line.message) or is_quoted(line, stated):
@@ -184,7 +183,7 @@ def _read_range(store: Store, subject: Subject) -> list[LogLine]:
     everywhere = not subject.is_operation and not subject.finding.daemon  # a fence agent runs on another node
     lines = read_tied_range(store, subject, None if everywhere else node, subject.since, subject.until)
     ended = find_boot_end(store, subject) if everywhere else inf
-    own = (line for line in lines if line.node != node or line.ts <= ended + SAME_BOOT_S)
+    own = (line for line in lines if line.node != node or line.ts <= ended + SAME_MOMENT_S)
     return [line for line in own if _is_on_its_node(line, subject) or line.program.startswith("fence_")]
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -10,7 +11,7 @@ from pcmklog.rules.engine.causes import Aftermath, load_graph
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.store import Store
 
-BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding
+FINDING_AFTERMATH_S = 10.0  # after a fault, in which another finding is part of its aftermath
 
 
 def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
@@ -28,12 +29,12 @@ def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
         )
         for fault in faults:
             nodes = {node for node in (fault.node, *fault.nodes) if node}
-            since, until = (fault.at or 0.0) - BEFORE_S, (fault.until or fault.at or 0.0) + AFTER_S
+            since, until = (fault.at or 0.0) - SAME_MOMENT_S, (fault.until or fault.at or 0.0) + FINDING_AFTERMATH_S
             if entry.at_end_of:
                 run = find_last_run(store, fault.node or "", entry.at_end_of, fault.at or 0.0)
                 if run is None or run.ended is None or run.how != "stopped":
                     continue
-                since, until = run.ended - BEFORE_S, run.ended + BEFORE_S
+                since, until = run.ended - SAME_MOMENT_S, run.ended + SAME_MOMENT_S
             yield from (event.id for event in events.between(nodes, since, until))
 
 
@@ -45,5 +46,5 @@ def _find_by_resource(store: Store, entry: Aftermath, faults: Sequence[Finding])
             first[key] = min(first.get(key, inf), fault.at or 0.0)
     for event in store.events(*sorted(entry.pattern.kinds)):
         key = strip_instance(event.fields.get(entry.resource_field, "")), event.fields.get(entry.node_field)
-        if key in first and (event.ts or inf) >= first[key] - BEFORE_S and entry.pattern.match(event) is not None:
+        if key in first and (event.ts or inf) >= first[key] - SAME_MOMENT_S and entry.pattern.match(event) is not None:
             yield event.id

@@ -14,8 +14,8 @@ from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
-NEAR = 60.0  # seconds around a finding in which a hole or an unexplained line may concern it
-END = 5.0  # seconds between the last line of a node and what was found, in which it is the end of the log
+CAVEAT_MARGIN_S = 60.0  # around a finding, in which a gap or an unexplained line may concern the finding
+AT_LOG_END_S = 5.0  # a finding this close to a node's last line is at the end of the log
 MOST = 5
 LEAST, SUREST = 0.2, 0.98  # of confidence: logs never prove more, and what was found never is nothing
 LOST = Query(
@@ -84,7 +84,7 @@ class Caveats:
     def _gaps(self, finding: Finding, nodes: Sequence[str]) -> Iterator[Caveat]:
         if finding.at is None:
             return
-        first, last = finding.at - NEAR, (finding.until or finding.at) + NEAR
+        first, last = finding.at - CAVEAT_MARGIN_S, (finding.until or finding.at) + CAVEAT_MARGIN_S
         for node in nodes:
             for gap in self.covered.list_gaps(node, first, last)[:1]:
                 lack = describe_gap(gap.began, gap.until)
@@ -122,14 +122,14 @@ class Caveats:
         if finding.node is None or finding.at is None:
             return
         after = self.covered.measure_after(finding.until or finding.at, finding.node)
-        if after is not None and -END < after < END:
+        if after is not None and -AT_LOG_END_S < after < AT_LOG_END_S:
             left = f"{duration(after)} later" if after >= 0.05 else "at the same time"
             yield Caveat(f"The logs of {finding.node} end {left}: what happened next is not in the bundle.", 0.05)
 
     def _unexplained(self, finding: Finding, nodes: Sequence[str]) -> Iterator[Caveat]:
         if finding.at is None:
             return
-        first, last = finding.at - NEAR, (finding.until or finding.at) + NEAR
+        first, last = finding.at - CAVEAT_MARGIN_S, (finding.until or finding.at) + CAVEAT_MARGIN_S
         stamps = [self.strange[node] for node in nodes if node in self.strange]
         near = sum(bisect_right(each, last) - bisect_left(each, first) for each in stamps)
         if near:

@@ -28,7 +28,7 @@ ALARMING = (*ERROR_LEVELS, "warning")
 MARKED = compile_lazily(r"(?<![\w'(/-])(?:(?i:emerg|alert|crit|critical|fatal|error|warning|warn)[:\]>]|ERROR |WARN )")
 """How a line that is no event says that it is a warning or an error."""
 NUMBER = compile_lazily(r"0x[0-9a-fA-F]+|\d+")
-SLACK_S = 60.0  # around an incident
+ANSWER_MARGIN_S = 60.0  # around an incident, in which a line belongs to the incident
 
 
 class LineAnswer(NamedTuple):
@@ -133,7 +133,10 @@ class _Judge:
     def _find_incident(self, event: Event) -> str:
         """Return the incident of whose time a line is, if that has evidence of its kind or it names what was hit."""
         for report in self.reports:
-            since, until = (report.incident.began or -inf) - SLACK_S, (report.incident.ended or inf) + SLACK_S
+            since, until = (
+                (report.incident.began or -inf) - ANSWER_MARGIN_S,
+                (report.incident.ended or inf) + ANSWER_MARGIN_S,
+            )
             numbers = [proof for one in report.findings for proof in one.evidence if isinstance(proof, int)]
             kinds = {one.kind for one in self.store.known(numbers).values()}
             if (event.ts is None or since <= event.ts <= until) and (event.kind in kinds or _is_about(event, report)):

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
@@ -21,7 +22,6 @@ Role = Literal["trigger", "exposure", "cause", "worse", "repair", "change", "fau
 """The part of an event in an incident.  A "change" is linked to the failure, but is not proven to be its cause."""
 
 MAX_MILESTONES = 20  # findings; the timeline has its own entries for nearly all of them
-SAME_ACT_S = 2.0
 PACEMAKER_KINDS: dict[type, str] = {PacemakerStarted: "software-started", ShutdownRequested: "software-stopping"}
 
 
@@ -145,7 +145,7 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
         return _is_same_fault(event, event.subject.finding, entry)
     if not isinstance(event.subject, Lead) and is_divergence(event.subject) and entry.kind == "command":
         return False  # its first line shows what went wrong, and the command only led up to that
-    is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
+    is_same_moment = abs(entry.ts - event.at) <= SAME_MOMENT_S
     shares_line = not set(event.proofs).isdisjoint(entry.proofs)
     return shares_line or (is_same_moment and _is_same_act(event, entry, is_on_node=_is_on_node(event, entry)))
 
@@ -164,7 +164,7 @@ def _is_same_fault(event: CitedEvent, finding: Finding, entry: Entry) -> bool:
         return False  # it says more than the failure of that moment, for example that a daemon could not be executed
     # The finding that a service ran twice cites the loss of a node, but is another event.
     is_same_subject = bool(finding.resources) == (kind.subject == "service")
-    is_simultaneous = kind.is_fault and abs(entry.ts - event.at) <= SAME_ACT_S and _is_on_node(event, entry)
+    is_simultaneous = kind.is_fault and abs(entry.ts - event.at) <= SAME_MOMENT_S and _is_on_node(event, entry)
     return (is_same_subject or kind.subject == "fencing") and (shares_line or is_simultaneous)
 
 

@@ -4,7 +4,8 @@ from collections.abc import Iterable, Iterator
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, list_cited_events
+from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.incidents.grouping.cited_events import list_cited_events
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -60,7 +61,7 @@ class Concern:
 
         A resource that only went down with its node may have had an unrelated fault before the incident.
         """
-        return self._affected if entry.ts >= self._began - SAME_ACT_S else self._failed
+        return self._affected if entry.ts >= self._began - SAME_MOMENT_S else self._failed
 
     def _includes_change(self, entry: Entry) -> bool:
         command = entry.details.command

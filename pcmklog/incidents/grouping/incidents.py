@@ -15,7 +15,15 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.grouping import joins
-from pcmklog.incidents.grouping.joins import BEFORE, FAR, NEAR, STANDING, find_begin, find_end, list_nodes
+from pcmklog.incidents.grouping.joins import (
+    SAME_INCIDENT_S,
+    SEPARATE_INCIDENTS_S,
+    SHARED_FAULT_S,
+    STANDING,
+    find_begin,
+    find_end,
+    list_nodes,
+)
 from pcmklog.incidents.grouping.outage_owners import (
     Owner,
     add_colocation_stops,
@@ -95,7 +103,7 @@ class Incident:
         """Return whether a time lies in the incident, or within seconds of it."""
         if self.began is None or self.ended is None:
             return False
-        return at is not None and self.began - BEFORE <= at <= self.ended + NEAR
+        return at is not None and self.began - SHARED_FAULT_S <= at <= self.ended + SAME_INCIDENT_S
 
     def renamed(self, names: Mapping[str, str]) -> Incident:
         """The incident with other ids of its findings."""
@@ -202,8 +210,8 @@ def _list_drafts(group: list[Finding], periods: Periods, history: History) -> li
         return [_Draft(group, periods, history)]
     from pcmklog.incidents.grouping.unrelated import split_unrelated  # noqa: PLC0415 - only for two faults at one time
 
-    first = bisect_left(history.outages, (find_begin(group) or 0.0) - NEAR, key=attrgetter("began"))
-    last = bisect_right(history.outages, (find_end(group) or 0.0) + BEFORE, key=attrgetter("began"))
+    first = bisect_left(history.outages, (find_begin(group) or 0.0) - SAME_INCIDENT_S, key=attrgetter("began"))
+    last = bisect_right(history.outages, (find_end(group) or 0.0) + SHARED_FAULT_S, key=attrgetter("began"))
     parts = [*split_unrelated(group, history.outages[first:last], history.load_ties)]
     beside = frozenset(name for _, confined in parts for name in confined)
     return [_Draft(findings, periods, history, confined, beside) for findings, confined in parts]
@@ -235,13 +243,15 @@ class _Draft:
         owner, nodes = self.owner, () if self._confined else sorted(list_nodes(self._findings))
         began = min([owner.began, *(row.latest for row in outages)])
         ended = max([owner.ended, *(row.ended for row in outages if row.ended is not None)])
-        near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
+        near = self._history.list_absences(
+            nodes, began - SHARED_FAULT_S, min(ended + SAME_INCIDENT_S, max(owner.over, ended))
+        )
         absences = tuple(one for one in near if not one.is_planned or one.left <= ended + 1)
         incident = _build_incident(self._findings, self._history, outages)
         incident = replace(incident, began=began, ended=ended, absences=absences)
         if not self._history.lasting.isdisjoint(incident.findings):
             return replace(incident, recovery=Recovery(Fact.no()))
-        until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
+        until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + SAME_INCIDENT_S)
         judge = self._history.disruptions.judge_recovery
         recovery = judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
         hung = (one for one in owner.faults if one.code in causes.load_graph().lasting and one.severity != "warning")
@@ -275,7 +285,9 @@ class _Draft:
         """Return whether Corosync was stopped under Pacemaker, which looks like an orderly leave, and is not back."""
         for fault in self.owner.faults:
             if fault.variant == LOST_COROSYNC and fault.node and fault.at is not None:
-                absences = self._history.list_absences([fault.node], fault.at - BEFORE, fault.at + BEFORE)
+                absences = self._history.list_absences(
+                    [fault.node], fault.at - SHARED_FAULT_S, fault.at + SHARED_FAULT_S
+                )
                 if any(absence.rejoined is None for absence in absences):
                     return True
         return False
@@ -345,7 +357,9 @@ def _find_fault_before_shutdown(ordered: Sequence[Incident], findings: Sequence[
     own = (one for one in findings if one.id in first.findings and one.severity != "info")
     if first.outages or first.began is None or any(one.variant not in PEER_STOPPED for one in own):
         return None
-    return next((one for one in others if one.ended is not None and 0 <= first.began - one.ended <= FAR), None)
+    return next(
+        (one for one in others if one.ended is not None and 0 <= first.began - one.ended <= SEPARATE_INCIDENTS_S), None
+    )
 
 
 def list_root_causes(findings: Sequence[Finding], incidents: Sequence[Incident]) -> list[Finding]:

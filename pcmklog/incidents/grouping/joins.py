@@ -19,9 +19,9 @@ from pcmklog.state.disruptions import Disruptions
 from pcmklog.store import Row
 
 STANDING = "standing"  # the variant of a ban by a failure from before the logs
-FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
-NEAR = 30.0  # ... between two faults of the same nodes below which they are one
-BEFORE = 10.0  # seconds within which the same fault on several nodes is one
+SEPARATE_INCIDENTS_S = 600.0  # between a cause and its effect, from which they are two incidents
+SAME_INCIDENT_S = 30.0  # between two faults of the same nodes, below which they are one incident
+SHARED_FAULT_S = 10.0  # within which the same fault on several nodes is one incident
 
 
 def join_findings(findings: Sequence[Finding], periods: Periods, disruptions: Disruptions) -> list[list[Finding]]:
@@ -75,7 +75,7 @@ def _choose_parents(by_id: Mapping[str, Finding], periods: Periods) -> dict[str,
 def _far(cause: Finding, effect: Finding) -> bool:
     if cause.at is None or effect.at is None:
         return False
-    return effect.at - max(cause.at, cause.until or cause.at) > FAR
+    return effect.at - max(cause.at, cause.until or cause.at) > SEPARATE_INCIDENTS_S
 
 
 class _Group(NamedTuple):
@@ -105,7 +105,9 @@ def _merge_trees(trees: list[list[Finding]], periods: Periods, disruptions: Disr
         for group in current:
             is_held = disruptions.is_still_harmed(group.end, begin)
             shares_nodes = not (whole.nodes and group.nodes and whole.nodes.isdisjoint(group.nodes))
-            if period > max(group.periods) or not (is_held or begin <= group.end + (0 if is_deliberate else NEAR)):
+            if period > max(group.periods) or not (
+                is_held or begin <= group.end + (0 if is_deliberate else SAME_INCIDENT_S)
+            ):
                 done.append(group)
             elif period in group.periods and (is_held or shares_nodes or _began_alike(alike, begin, group.findings)):
                 whole = group.join(whole)
@@ -156,7 +158,7 @@ def _are_listed_together(first: Finding, second: Finding) -> bool:
     """Return whether two failures are near in time; if neither has a time, whether one file lists both."""
     if first.at is None or second.at is None:
         return first.at == second.at and not _list_files([first]).isdisjoint(_list_files([second]))
-    return abs(first.at - second.at) <= FAR
+    return abs(first.at - second.at) <= SEPARATE_INCIDENTS_S
 
 
 def _list_files(group: Iterable[Finding]) -> set[int]:
@@ -189,7 +191,9 @@ def _first_faults(tree: Iterable[Finding]) -> set[tuple[str, str]]:
 
 def _began_alike(faults: set[tuple[str, str]], begin: float, group: Iterable[Finding]) -> bool:
     """Return whether another node had the same fault, or any of the same resource, within seconds."""
-    return bool(faults) and not faults.isdisjoint(_first_faults(f for f in group if abs((f.at or 0) - begin) <= BEFORE))
+    return bool(faults) and not faults.isdisjoint(
+        _first_faults(f for f in group if abs((f.at or 0) - begin) <= SHARED_FAULT_S)
+    )
 
 
 def sort_dated(groups: Iterable[list[Finding]]) -> list[list[Finding]]:
@@ -227,7 +231,7 @@ def join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) 
             continue
         for other in (other for other in (place + 1, place - 1) if 0 <= other < len(groups) and joined[place]):
             since, until = find_begin(groups[other]) or inf, find_end(groups[other]) or -inf
-            is_near = since - FAR <= ended and began <= until + FAR
+            is_near = since - SEPARATE_INCIDENTS_S <= ended and began <= until + SEPARATE_INCIDENTS_S
             is_prolonged = any(row.began <= began and (row.ended or inf) >= ended for row in down[other])
             if is_near and joined[other] and (is_prolonged or _only_shows_halt(group, groups[other])):
                 joined[place], joined[other] = [], sorted((*joined[place], *joined[other]), key=causes.make_sort_key)
@@ -247,5 +251,5 @@ def _is_shown_absence(finding: Finding) -> bool:
 def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool:
     """Return whether findings only say that status output lacked a node, while the `other` had no quorum."""
     at = find_begin(group) or 0.0
-    is_halted = any(since <= at <= until + NEAR for since, until in list_halts(other))
+    is_halted = any(since <= at <= until + SAME_INCIDENT_S for since, until in list_halts(other))
     return is_halted and all(map(_is_shown_absence, group))

@@ -7,6 +7,7 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import NamedTuple
 
+from pcmklog.common.windows import ELECTION_S, SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.model import GRAVE, Finding
@@ -16,15 +17,14 @@ from pcmklog.state.nodes.away import list_nodes_away
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.resources.places import find_places
-from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
+from pcmklog.state.resources.service_outages import REACTION_S
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage, date_by_request
 from pcmklog.state.resources.waits import WAITING_S
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
 
-BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
-ELECTION_S = 30.0  # which a service waits after any start of the whole cluster
+OUTAGE_LEAD_S = 10.0  # before an incident, in which a service that goes down belongs to the incident
 ROLES = 2  # started and promoted: so many outages of a resource can be under way at once
 CLEAN = ("stopped", "removed")
 
@@ -122,7 +122,7 @@ def add_colocation_stops(
     found = [[*rows] for rows in assigned]
     for row, primary in primaries.items():
         requested = date_by_request(row).began
-        if row not in taken and (fault := faults.first(primary, requested - REACTION_S, requested + MOMENT_S)):
+        if row not in taken and (fault := faults.first(primary, requested - REACTION_S, requested + SAME_MOMENT_S)):
             found[fault.id].append(row)
     return [tuple(sorted(rows, key=attrgetter("began", "resource", "role"))) for rows in found]
 
@@ -149,7 +149,7 @@ class _Assignment:
     def grant_barred(self, barred: Sequence[Outage]) -> None:
         """Give an outage to the failure that had taken its other node away, although that seemed to be over."""
         for row in barred:
-            for hit in self._hits.between([row.resource], row.began - AFTER_S, row.began)[-1:]:
+            for hit in self._hits.between([row.resource], row.began - SLOW_REACTION_S, row.began)[-1:]:
                 self.granted.setdefault(row, hit.id)
 
     def claim_failed(self) -> Claims:
@@ -162,10 +162,10 @@ class _Assignment:
         general = [place for place in self._harmful if not self._owners[place].confined]
         for row in (row for row in self._outages if row.cause in causes):
             noticed = coalesce(row.noticed, row.latest)
-            cut = bisect_right(general, noticed + BEFORE_S, key=lambda place: self._owners[place].began)
-            until = min(coalesce(row.ended, inf), noticed + AFTER_S) + BEFORE_S
+            cut = bisect_right(general, noticed + OUTAGE_LEAD_S, key=lambda place: self._owners[place].began)
+            until = min(coalesce(row.ended, inf), noticed + SLOW_REACTION_S) + OUTAGE_LEAD_S
             for place in (*self._list_hits(row, row.source), *general[max(0, cut - 1) : cut + 1]):
-                if self._owners[place].began <= until and row.began <= self._owners[place].ended + AFTER_S:
+                if self._owners[place].began <= until and row.began <= self._owners[place].ended + SLOW_REACTION_S:
                     yield row, place
 
     def claim_named(self) -> Claims:
@@ -178,7 +178,7 @@ class _Assignment:
                 under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
                 yield from ((row, place) for row in under_way if _is_about(fault, row))
                 # What needs a resource is stopped first.
-                for row in _select(self._by_resource[name], until, until + AFTER_S)[:1]:
+                for row in _select(self._by_resource[name], until, until + SLOW_REACTION_S)[:1]:
                     near = _select(self._outages, since, until)
                     sooner = (one for one in near if one.resource in names or (row.parent and one.parent == row.parent))
                     if row.began <= until or any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
@@ -187,8 +187,10 @@ class _Assignment:
     def claim_groups(self) -> Claims:
         """Claim the outages that the other members of a group had together with one that is granted."""
         for row, place in [one for one in self.granted.items() if one[0].parent]:
-            until = min(coalesce(row.ended, coalesce(row.stopped, row.latest) + AFTER_S), self._owners[place].over)
-            near = _select(self._by_group[row.parent], row.began - AFTER_S, until)
+            until = min(
+                coalesce(row.ended, coalesce(row.stopped, row.latest) + SLOW_REACTION_S), self._owners[place].over
+            )
+            near = _select(self._by_group[row.parent], row.began - SLOW_REACTION_S, until)
             yield from ((other, place) for other in near if _overlap(row, other))
 
     def claim_disturbed(self) -> Claims:
@@ -196,9 +198,9 @@ class _Assignment:
         for fault, place in self._faults:
             if fault.at is None or fault.severity not in GRAVE:
                 continue
-            for row in _select(self._outages, fault.at - AFTER_S, fault.at):
+            for row in _select(self._outages, fault.at - SLOW_REACTION_S, fault.at):
                 ended = coalesce(row.ended, inf)
-                is_move = row.cause == "stopped" and row.source == fault.node and ended <= fault.at + AFTER_S
+                is_move = row.cause == "stopped" and row.source == fault.node and ended <= fault.at + SLOW_REACTION_S
                 is_in_stop = fault.code in load_graph().of_machine and fault.at <= coalesce(row.stopped, -inf)
                 has_waited = fault.code in load_graph().with_fencing and fault.at <= ended and _has_waited(row)
                 if is_move and (is_in_stop or has_waited):
@@ -213,7 +215,7 @@ class _Assignment:
             failures = self._hits.between([link.resource], link.began, coalesce(link.ended, inf))
             links += [(link, hit.id) for hit in failures[:1]]
         for link, place in (pair for pair in links if pair[0].cause == "failed"):
-            for row in _select(by_node[link.resource], link.began - AFTER_S, link.began):
+            for row in _select(by_node[link.resource], link.began - SLOW_REACTION_S, link.began):
                 if coalesce(row.ended, inf) >= coalesce(link.ended, inf):
                     yield row, place
 
@@ -221,7 +223,7 @@ class _Assignment:
         """Claim the moves at a split."""
         for fault, place in self._faults:
             if fault.code in load_graph().splits and fault.at:
-                yield from ((row, place) for row in _select(self._outages, fault.at, fault.at + MOMENT_S))
+                yield from ((row, place) for row in _select(self._outages, fault.at, fault.at + SAME_MOMENT_S))
 
     def claim_halted(self, shut_down: Sequence[Outage]) -> Claims:
         """Claim the outages of an earlier shutdown that a lack of quorum kept from ending."""
@@ -250,7 +252,9 @@ class _Assignment:
     def _list_hits(self, outage: Outage, name: str) -> list[int]:
         """Return the owners with a fault of a node or resource when an outage was noticed, the latest first."""
         noticed = coalesce(outage.noticed, outage.latest)
-        return sorted({hit.id for hit in self._hits.between([name], noticed - REACTION_S, noticed + MOMENT_S)})[::-1]
+        return sorted({hit.id for hit in self._hits.between([name], noticed - REACTION_S, noticed + SAME_MOMENT_S)})[
+            ::-1
+        ]
 
 
 def list_halts(findings: Iterable[Finding]) -> list[tuple[float, float]]:
@@ -306,8 +310,8 @@ def _is_about(finding: Finding, outage: Outage) -> bool:
     """Return whether a finding that names a resource is about this outage, which had begun by then."""
     at = finding.at or 0.0
     # A probe may fail for a resource that was stopped on purpose long ago; a start may take long to fail.
-    is_recent = outage.began >= at - AFTER_S or (outage.requested or inf) - outage.began <= AFTER_S
-    return bool(at - MOMENT_S <= coalesce(outage.ended, inf) and (not finding.operation or is_recent))
+    is_recent = outage.began >= at - SLOW_REACTION_S or (outage.requested or inf) - outage.began <= SLOW_REACTION_S
+    return bool(at - SAME_MOMENT_S <= coalesce(outage.ended, inf) and (not finding.operation or is_recent))
 
 
 def _has_waited(outage: Outage) -> bool:

@@ -10,29 +10,31 @@ from itertools import pairwise
 from math import floor, inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import (
+    CIB_COMMAND_S,
+    COMMAND_EFFECT_S,
+    PEER_DISCOVERY_S,
+    RECENT_CHANGE_S,
+    SAME_MOMENT_S,
+    SHUTDOWN_S,
+)
 from pcmklog.incidents.grouping.cited_events import CitedEvent, is_same_event, list_cited_events
 from pcmklog.incidents.impact.outage_bounds import date_entries
 from pcmklog.incidents.impact.planned_work import list_absences_at_begin
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.rules.engine.causes import is_setting
-from pcmklog.state.config.commands import MAX_COMMAND_DELAY_S
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.commands import COMMAND_S as SLOW_COMMAND_S
 from pcmklog.timeline.commands import PACKAGE_TOOL, PACKAGE_TOOL_S
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.software import SAME_FAILURE_S
 
-MAX_LEAD_S = 900.0  # a change that was made longer before the incident gets only its own row
 MAX_TAIL_S = 900.0  # after the last fault of an incident that does not end
-COMMAND_S = 10.0  # from a command to the first event that it brings about
-SAME_EVENT_S = 60.0  # by which a claim and an entry that cite the same line can be dated apart
-JOINING_S = 30.0  # between the start of the cluster software and the return of its node
-SHUTDOWN_S = 180.0  # from the beginning of a shutdown until the node leaves
-SAME_MOMENT_S = 2.0
+COMMAND_LEAD_S = 10.0  # by which a command usually precedes the first event of another incident
+CLAIM_TO_ENTRY_S = 60.0  # by which a claim and an entry that cite the same line can be dated apart
 SHORT_GAP_S = 600.0  # between a cited event and the period
 MAX_GAP_ENTRIES = 12  # a short gap with so few entries is shown
 PRECEDING_REBOOT_S = 90.0  # from the return of a rebooted node to the period
@@ -64,7 +66,7 @@ def find_period(store: Store, report: IncidentReport) -> Period | None:
     if report.incident.is_open:  # the attempts to repair it belong to it, but not the next fault or outage
         later = _select_between(timeline, until + 1, until + MAX_TAIL_S)
         others = (entry for entry in later if is_fault(entry) or load_kinds()[entry.kind].milestone == "down")
-        until = next((entry.ts - COMMAND_S for entry in others), until + MAX_TAIL_S)
+        until = next((entry.ts - COMMAND_LEAD_S for entry in others), until + MAX_TAIL_S)
         return Period(since, max(until, ended + SAME_MOMENT_S), began)
     # The allowance for late lines must not take in the beginning of the next outage.
     last_second = _select_between(timeline, until, until)
@@ -110,9 +112,9 @@ def _find_package_commands(timeline: Sequence[Entry], places: Iterable[int]) -> 
 
 def _find_late_start_commands(timeline: Sequence[Entry], period: Period) -> Iterator[int]:
     """Yield the places of the commands that directly follow the period and start the cluster on a returned node."""
-    ending = _select_between(timeline, period.until - JOINING_S, period.until)
+    ending = _select_between(timeline, period.until - PEER_DISCOVERY_S, period.until)
     returned = {entry.node for entry in ending if entry.kind == "node-rejoined"}
-    for place in find_places(timeline, period.until + 1, period.until + JOINING_S):
+    for place in find_places(timeline, period.until + 1, period.until + PEER_DISCOVERY_S):
         entry = timeline[place]
         if entry.node in returned and is_command_of_kind(entry.details.command, "starts_cluster"):
             yield place
@@ -128,12 +130,12 @@ def _find_mode_beginnings(timeline: Sequence[Entry], period: Period) -> Iterator
     for end in _select_between(timeline, period.since, period.until):
         if end.kind not in MODE_BEGINNINGS:
             continue
-        earlier = reversed(find_places(timeline, end.ts - MAX_LEAD_S, end.ts))
+        earlier = reversed(find_places(timeline, end.ts - RECENT_CHANGE_S, end.ts))
         wanted = (MODE_BEGINNINGS[end.kind], end.details)
         began = next((place for place in earlier if (timeline[place].kind, timeline[place].details) == wanted), None)
         if began is None:
             continue
-        recent = range(find_places(timeline, timeline[began].ts - MAX_COMMAND_DELAY_S, end.ts).start, began)
+        recent = range(find_places(timeline, timeline[began].ts - CIB_COMMAND_S, end.ts).start, began)
         commands = [place for place in recent if timeline[place].kind == "command"]
         yield commands[-1] if commands and timeline[began].is_routine else began
 
@@ -180,13 +182,13 @@ def _find_failed_starts(timeline: Sequence[Entry], places: range) -> Iterator[in
 
 
 def _joins_soon(timeline: Sequence[Entry], start: Entry) -> bool:
-    near = _select_between(timeline, start.ts - JOINING_S, start.ts + JOINING_S)
+    near = _select_between(timeline, start.ts - PEER_DISCOVERY_S, start.ts + PEER_DISCOVERY_S)
     return any(entry.kind in ("node-joined", "node-rejoined") and entry.node == start.node for entry in near)
 
 
 def find_entries_of(timeline: Sequence[Entry], event: CitedEvent) -> list[int]:
     """Return the places of the entries that show a cited event, the nearest in time first."""
-    near = find_places(timeline, event.at - SAME_EVENT_S, event.at + SAME_EVENT_S)
+    near = find_places(timeline, event.at - CLAIM_TO_ENTRY_S, event.at + CLAIM_TO_ENTRY_S)
     matching = [place for place in near if is_same_event(event, timeline[place])]
     return sorted(matching, key=lambda place: round(abs(timeline[place].ts - event.at)))
 
@@ -265,10 +267,10 @@ def _is_preceding_reboot(absence: Absence, period: Period, *, has_boot: bool) ->
 
 def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequence[float]) -> float:
     """Return the time of the earliest cited event that is not separated from the incident by another fault."""
-    earlier = _select_between(timeline, began - MAX_LEAD_S, began - SAME_MOMENT_S - 1)
-    last_fault = max((entry.ts for entry in earlier if is_fault(entry)), default=began - MAX_LEAD_S)
+    earlier = _select_between(timeline, began - RECENT_CHANGE_S, began - SAME_MOMENT_S - 1)
+    last_fault = max((entry.ts for entry in earlier if is_fault(entry)), default=began - RECENT_CHANGE_S)
     since = min([began, *(at for at in cited_times if last_fault <= at + SAME_MOMENT_S)])
-    for entry in reversed(_select_between(timeline, since - COMMAND_S, since)):
+    for entry in reversed(_select_between(timeline, since - COMMAND_LEAD_S, since)):
         is_preparation = entry.kind in PREPARATIONS or load_kinds()[entry.kind].subject == "administration"
         if entry.ts < since - SAME_MOMENT_S and not (is_preparation or entry.is_routine):
             break
@@ -285,5 +287,7 @@ def _date_shutdown_command(timeline: Sequence[Entry], since: float) -> float:
     first = next((entry for entry in _select_between(timeline, since, since + 1) if not entry.is_routine), None)
     if first is None or first.kind not in SHUTDOWNS:
         return since
-    earlier = [entry for entry in _select_between(timeline, since - SLOW_COMMAND_S, since - 1) if not entry.is_routine]
+    earlier = [
+        entry for entry in _select_between(timeline, since - COMMAND_EFFECT_S, since - 1) if not entry.is_routine
+    ]
     return earlier[-1].ts if earlier and earlier[-1].kind in ("command", "task") else since

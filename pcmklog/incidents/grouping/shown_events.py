@@ -5,16 +5,11 @@ from heapq import merge
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.claims.observed import Found
-from pcmklog.incidents.grouping.cited_events import (
-    SAME_ACT_S,
-    CitedEvent,
-    cite_finding,
-    is_same_event,
-    list_cited_events,
-)
+from pcmklog.incidents.grouping.cited_events import CitedEvent, cite_finding, is_same_event, list_cited_events
 from pcmklog.incidents.grouping.period import (
-    SAME_EVENT_S,
+    CLAIM_TO_ENTRY_S,
     find_period,
     find_places,
     is_fault,
@@ -77,12 +72,14 @@ def _add_preceding_reboot(store: Store, report: IncidentReport, entries: Sequenc
 
 def _find_entry(entries: Sequence[Entry], event: CitedEvent) -> Entry | None:
     """Return the entry that shows an event best: the failure itself, that of its first line, or the nearest."""
-    near = (entries[place] for place in find_places(entries, event.at - SAME_EVENT_S, event.at + SAME_EVENT_S))
+    near = (entries[place] for place in find_places(entries, event.at - CLAIM_TO_ENTRY_S, event.at + CLAIM_TO_ENTRY_S))
     matching = [entry for entry in near if is_same_event(event, entry)]
 
     def measure_distance(entry: Entry) -> tuple[bool, bool, float]:
         # The first line of a finding can be a later one that proves it, such as the boot after a crash.
-        is_the_failure = isinstance(event.subject, Found) and is_fault(entry) and abs(entry.ts - event.at) <= SAME_ACT_S
+        is_the_failure = (
+            isinstance(event.subject, Found) and is_fault(entry) and abs(entry.ts - event.at) <= SAME_MOMENT_S
+        )
         has_first_line = any(proof in entry.proofs for proof in event.proofs[:1])
         return not is_the_failure, not has_first_line, abs(entry.ts - event.at)
 

@@ -11,7 +11,7 @@ from pcmklog.rules.engine.causes import is_remark, is_service_end, load_graph
 from pcmklog.state.resources.tables import Outage
 
 FENCING = "#fencing"  # among the ties of each fence device; no resource can have this id
-SETTLED_S = 15.0  # for which a service has to run well before its failure counts as a new one
+SEPARATE_FAILURE_S = 15.0  # for which a service has to run well before its failure counts as a new one
 
 Ties = Mapping[str, frozenset[str]]
 """For each resource, itself and all that groups and constraints tie to it.  Of a missing one nothing is known."""
@@ -69,7 +69,7 @@ def _may_follow(
         row for row in outages if row.resource in service and row.cause == "failed" and row.covers(failure.at or 0.0)
     )
     alive = min((coalesce(row.earliest, -inf) for row in own), default=-inf)
-    outages = [row for row in outages if coalesce(row.ended, inf) > alive - SETTLED_S]
+    outages = [row for row in outages if coalesce(row.ended, inf) > alive - SEPARATE_FAILURE_S]
     if any(row.resource in service and row.cause in ("node lost", "no quorum") for row in outages):
         return True
     if failure.variant in load_graph().self_explaining:

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 
+from pcmklog.common.windows import REBOOT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
@@ -30,9 +31,8 @@ from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
 SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
-RETURN_S = 600.0  # that a server may take to boot and rejoin
 JOIN_S = 20.0  # from a boot to the new membership
-SHUTDOWN_S = 60.0  # from the stop of a service to that of Pacemaker
+SERVICE_TO_PACEMAKER_STOP_S = 60.0  # from the stop of a service to that of Pacemaker
 FAILED_PACEMAKER = ("broken pacemaker", "no pacemaker", "stopped")
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 
@@ -162,7 +162,7 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     if state.state not in ("down", "booted") or state.absence is None or not is_excerpt(store):
         return False
     extent = find_coverage(store).find_extent()
-    return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
+    return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < REBOOT_S
 
 
 def _has_just_booted(store: Store, state: NodeState) -> bool:
@@ -184,7 +184,9 @@ def has_left_service(state: NodeState, incident: Incident) -> bool:
     left = state.since or (state.absence and state.absence.left)
     own = (row for row in incident.outages if (row.source, row.cause, row.role) == (state.node, "stopped", "started"))
     is_out = state.state in ("no pacemaker", "stopped", "down")
-    return is_out and any(is_lasting(row) and 0 <= (left or inf) - row.began <= SHUTDOWN_S for row in own)
+    return is_out and any(
+        is_lasting(row) and 0 <= (left or inf) - row.began <= SERVICE_TO_PACEMAKER_STOP_S for row in own
+    )
 
 
 def _has_cost_quorum(

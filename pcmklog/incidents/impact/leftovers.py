@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_score
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.roster import date_last_placement, load_last_placement, map_last_states
@@ -15,7 +16,6 @@ from pcmklog.timeline.entry import Entry
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
 
-SAME_MOMENT_S = 2.0
 FAILURE_REASONS = ("fail-count", "hard-error", "fatal-error")
 TEMPORARY_BANS = ("cli-ban-", "cli-standby-", "drbd-fence-by-")  # how the IDs of such constraints begin
 MOVE = "cli-prefer-"

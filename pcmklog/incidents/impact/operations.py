@@ -4,6 +4,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
 
+from pcmklog.common.windows import INCIDENT_MARGIN_S, JOB_SEARCH_S, SLOW_JOB_S
 from pcmklog.incidents.claims.observed import ServicesMoved
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
@@ -16,10 +17,7 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store
 
 MAX_OPERATIONS = 200
-AROUND_S = 15.0  # before and after an incident
-LONGEST_S = 600.0  # the other end of an operation is sought so far outside that period
 MAX_UNITS_S = 3600.0  # the units are read for so long from the start of an incident
-SLOW_S = 1.0  # a routine operation counts only if it takes so long, or fails
 ROUTINE_TASKS = ("probe", "notify")
 
 
@@ -33,8 +31,8 @@ def list_involved_operations(store: Store, report: IncidentReport) -> list[Opera
         return []
     moves = [outage for claim in report.impact if isinstance(claim, ServicesMoved) for outage in claim.outages]
     outages = [*(claim.outage for claim in report.outages), *moves]
-    since = min([incident.began, *(outage.began for outage in outages)]) - AROUND_S
-    until = max(incident.ended, incident.recovered or incident.ended) + AROUND_S
+    since = min([incident.began, *(outage.began for outage in outages)]) - INCIDENT_MARGIN_S
+    until = max(incident.ended, incident.recovered or incident.ended) + INCIDENT_MARGIN_S
     spans = [*_list_of_resources(store, _collect_resources(report, outages), since, until)]
     nodes = {*incident.nodes, *(node for outage in outages for node in (outage.source, outage.destination) if node)}
     for node in sorted(nodes):
@@ -57,13 +55,13 @@ def _collect_resources(report: IncidentReport, outages: Sequence[Outage]) -> set
 def _list_of_resources(store: Store, names: set[str], since: float, until: float) -> Iterator[OperationSpan]:
     spans = list_operation_spans(store)
     first = bisect_left(spans, since, key=attrgetter("last"))
-    for span in spans[first : bisect_right(spans, until + LONGEST_S, key=attrgetter("last"))]:
+    for span in spans[first : bisect_right(spans, until + JOB_SEARCH_S, key=attrgetter("last"))]:
         if span.name in names and span.first <= until and (span.task not in ROUTINE_TASKS or _stands_out(span)):
             yield span
 
 
 def _list_of_units(store: Store, node: str, since: float, until: float) -> Iterator[OperationSpan]:
-    changes = read_unit_changes(store, node, since - LONGEST_S, until + LONGEST_S, with_mounts=True)
+    changes = read_unit_changes(store, node, since - JOB_SEARCH_S, until + JOB_SEARCH_S, with_mounts=True)
     routine = {change.name for change in changes if change.is_base_system}
     for span in pair_unit_changes(changes):
         if since <= span.last and span.first <= until and (span.name not in routine or _stands_out(span)):
@@ -71,4 +69,4 @@ def _list_of_units(store: Store, node: str, since: float, until: float) -> Itera
 
 
 def _stands_out(span: OperationSpan) -> bool:
-    return span.outcome == "failed" or span.seconds >= SLOW_S
+    return span.outcome == "failed" or span.seconds >= SLOW_JOB_S

@@ -3,14 +3,15 @@
 from collections.abc import Iterable, Sequence
 from math import floor, inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.concluded import EffectStands
-from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, was_cut_off
+from pcmklog.state.resources.service_outages import merge_outages, was_cut_off
 from pcmklog.state.resources.tables import Outage
 from pcmklog.timeline.entry import Bounds, Entry, load_kinds
 from pcmklog.timeline.services import date_beginning
 
-DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
+UNIT_END_DELAY_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 CUT_OFF_S = 120.0  # from the loss of an interface to the cluster's answer
 ENDINGS = ("killed", "stopped")
 NETWORK_PARTS, ADDRESS_PARTS = ("carrier", "interface"), ("carrier", "address")
@@ -33,7 +34,9 @@ def bound_by_changes(outage: Outage, changes: Sequence[EffectStands], stops: Ite
     if lost:
         return _begin_at(outage, min(lost))._replace(latest=min(lost), basis="assumed", sign="monitor")
     ended = (*stops, *(at for at, one in own if one.effect in ENDINGS))
-    if outage.cause == "failed" and (early := [at for at in ended if MOMENT_S < earliest - at <= DYING_S]):
+    if outage.cause == "failed" and (
+        early := [at for at in ended if SAME_MOMENT_S < earliest - at <= UNIT_END_DELAY_S]
+    ):
         return _begin_at(outage, max(early))
     caused = min((at for at, one in acts if one.user == outage.resource or one.part in NETWORK_PARTS), default=-inf)
     if outage.sign == "monitor" and -inf < earliest < caused:

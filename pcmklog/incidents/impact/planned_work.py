@@ -4,6 +4,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from operator import attrgetter
 
+from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.incidents.causes.citations import read_typed_commands
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
@@ -17,16 +18,21 @@ from pcmklog.state.resources.tables import MOVES, NO_SERVICES, Outage, list_outa
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
-LEAVING_S, RESTART_S, REJOINED_S = 30.0, 180.0, 15.0  # how near the begin of an incident a node leaves and is back
-MOVE_S = 60.0  # that a move takes at most
-TOGETHER_S = 10.0  # within which the services of one node are stopped
+REJOINED_BEFORE_S = 15.0  # a node that was back longer before an incident has no part in it
+PLANNED_RESTART_S = 180.0  # before the start of an incident, in which a node may have left for a restart
+LEAVING_AFTER_ONSET_S = 30.0  # after the start of an incident, in which a node that leaves still belongs to it
+PLANNED_MOVE_S = 60.0  # a planned move that takes longer is not routine
 
 
 def list_absences_at_begin(store: Store, incident: Incident) -> list[Absence]:
     """Return the absences of its nodes in or right after which an incident began."""
     began, nodes = incident.began or 0.0, {*incident.nodes, *(row.source for row in incident.outages)}
-    near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
-    own = (one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_S)
+    near = (
+        one
+        for one in read_absences(store)
+        if one.node in nodes and -LEAVING_AFTER_ONSET_S <= began - one.left <= PLANNED_RESTART_S
+    )
+    own = (one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_BEFORE_S)
     return [_wait_for_pacemaker(store, one, incident) for one in own]
 
 
@@ -43,32 +49,34 @@ def was_started_by_hand(store: Store, absence: Absence, failed: float | None) ->
     """Return whether somebody started the cluster on a node after its fault, and just before it rejoined."""
     if not (failed and absence.rejoined):
         return False
-    typed = read_typed_commands(store, max(failed, absence.rejoined - LEAVING_S), absence.rejoined, {absence.node})
+    typed = read_typed_commands(
+        store, max(failed, absence.rejoined - LEAVING_AFTER_ONSET_S), absence.rejoined, {absence.node}
+    )
     return any(is_command_of_kind(one.subject, "starts_cluster") for one in typed)
 
 
 def list_orderly_moves(store: Store, incident: Incident, node: str | None, claims: Sequence[AnyClaim]) -> list[Outage]:
     """Return the moves that led into an incident on a `node`, by a shutdown or a barrier, or beside its own stops."""
     began, outages = incident.began or 0.0, list_outages(store)
-    first = bisect_left(outages, began - RESTART_S, key=attrgetter("began"))
-    last = bisect_right(outages, began + TOGETHER_S, key=attrgetter("began"))
+    first = bisect_left(outages, began - PLANNED_RESTART_S, key=attrgetter("began"))
+    last = bisect_right(outages, began + GROUP_STOP_S, key=attrgetter("began"))
     if not (moves := [row for row in outages[first:last] if _is_orderly(row) and row not in incident.outages]):
         return []
     absences = list_absences_at_begin(store, incident)
-    left = {one.node: one.left for one in absences if node in (None, one.node) or one.left <= began + TOGETHER_S}
+    left = {one.node: one.left for one in absences if node in (None, one.node) or one.left <= began + GROUP_STOP_S}
     stops = [row for row in incident.outages if row.cause == "stopped" or row.sign == "operation"]
 
     barred = {one.reason.node for one in claims if isinstance(one, NoPlace) and one.role == "cause"}
     acts = [one.at for one in claims if isinstance(one, ACTS) and one.at]
 
     def is_own(row: Outage) -> bool:
-        if row.source in barred and any(-1 <= row.began - at <= TOGETHER_S for at in acts):
+        if row.source in barred and any(-1 <= row.began - at <= GROUP_STOP_S for at in acts):
             return True
-        if any(one.source == row.source and abs(one.began - row.began) <= TOGETHER_S for one in stops):
+        if any(one.source == row.source and abs(one.began - row.began) <= GROUP_STOP_S for one in stops):
             return True
         at = left.get(row.source, began if row.source == node and not incident.outages else None)
         run = find_shutdown(store, row.source, row.began + 1, 1) if at else None
-        if not (at and run and row.began <= at <= (run.ended or at) + MOVE_S):
+        if not (at and run and row.began <= at <= (run.ended or at) + PLANNED_MOVE_S):
             return False
         between = list_absences(store, [row.source], row.began, at)
         return not any(one not in absences and (one.rejoined or at) < at for one in between)  # it was back meanwhile
@@ -77,5 +85,5 @@ def list_orderly_moves(store: Store, incident: Incident, node: str | None, claim
 
 
 def _is_orderly(row: Outage) -> bool:
-    is_done = row.ended and row.is_end_seen and (row.seconds or 0.0) <= MOVE_S
+    is_done = row.ended and row.is_end_seen and (row.seconds or 0.0) <= PLANNED_MOVE_S
     return bool(is_done and row.reason in MOVES and row.form not in NO_SERVICES and not row.is_partial)

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import DYING_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
@@ -14,8 +15,6 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, DaemonRunRow
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
-
-SAME_STOP_S = 5.0  # between a fatal error and the stop that it leads to
 
 
 def find_lasting_faults(store: Store, findings: Iterable[Finding]) -> dict[str, set[str]]:
@@ -49,7 +48,7 @@ def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> I
     elif state.state == "stopped":
         # Its shutdown may take long.  With the plugin, Corosync is the parent of the daemons.
         run = find_last_run(store, state.node, MCP, inf) or find_last_run(store, state.node, "messaging", inf)
-        began = min((run and run.began) or inf, since - SAME_STOP_S)
+        began = min((run and run.began) or inf, since - DYING_S)
         yield from (one for one in own if one.code in (*graph.fatal_stops, *graph.respawns) and _get_end(one) >= began)
         yield from (one for one in own if one.code.startswith(graph.of_stack) and _is_of_new_start(store, one, since))
     elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
@@ -88,7 +87,7 @@ def _is_still_looping(store: Store, finding: Finding, last: DaemonRunRow | None)
     earlier = [run for run in group_runs(store)[node, last.role] if run.ended is not None and run.ended <= failed + 1]
     if not earlier or earlier[-1].began is None:
         return False
-    return not coverage.covers(failed, failed - earlier[-1].began + SAME_STOP_S, node)
+    return not coverage.covers(failed, failed - earlier[-1].began + DYING_S, node)
 
 
 def has_aborted(store: Store, finding: Finding) -> bool:

@@ -14,7 +14,7 @@ from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
-MIN_ALONE_S = 2.0
+MIN_SOLE_COPY_S = 2.0  # for which a copy of the data has to be the only one before that is reported
 
 
 def list_database_claims(store: Store, incident: Incident, names: set[str]) -> Iterator[AnyClaim]:
@@ -36,8 +36,8 @@ def list_database_claims(store: Store, incident: Incident, names: set[str]) -> I
     told: set[str] = set()
     for alone in list_lone_primaries(store):
         is_hit = alone.resource in names or any(abs(one.left - alone.since) <= NOTICING_S for one in incident.absences)
-        is_during = incident.began - NOTICING_S <= alone.since <= (incident.ended or inf) + MIN_ALONE_S
-        is_long = (alone.until or inf) - max(alone.since, incident.began) >= MIN_ALONE_S
+        is_during = incident.began - NOTICING_S <= alone.since <= (incident.ended or inf) + MIN_SOLE_COPY_S
+        is_long = (alone.until or inf) - max(alone.since, incident.began) >= MIN_SOLE_COPY_S
         if is_hit and is_during and is_long and alone.resource not in told:
             told.add(alone.resource)
             yield SecondaryMissing(alone=alone, **cite("inferred", alone.event, alone.since, alone.node))

@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.state.sequences.model import ENDED, STOPPING, load_stack_model
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.words import fill_placeholders
 
-MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
 STARTS = ("pacemakerd started", "Corosync started")
 FAILED_OUTCOMES = ("refused", "failed", "crashed")
 EARLY = "<early>"
@@ -32,7 +32,7 @@ class FaultModel(NamedTuple):
     unless: Sequence[str] = ()
     outcomes: Sequence[str] = ()
     first: Sequence[str] = ()
-    within: float = SLACK_S
+    within: float = ROUNDING_S
     lead: float = 0.0
     is_grave: bool = False
     is_logged: bool = False
@@ -139,8 +139,8 @@ def _find_place(own: Sequence[SequenceRecord], finding: Finding, at: float, mode
     following = bisect_right(own, at, key=lambda sequence: sequence.began)
     for place in range(max(following - 1, 0), min(following + 1, len(own))):
         sequence = own[place]
-        ended = min(sequence.ended, sequence.began + MAX_STARTUP_S) if model.kind == "startup" else sequence.ended
-        is_inside = sequence.began - max(model.lead, min(SLACK_S, model.within)) <= at <= ended + model.within
+        ended = min(sequence.ended, sequence.began + LONGEST_STARTUP_S) if model.kind == "startup" else sequence.ended
+        is_inside = sequence.began - max(model.lead, min(ROUNDING_S, model.within)) <= at <= ended + model.within
         has_outcome = not model.outcomes or sequence.outcome in model.outcomes
         if has_outcome and (is_inside or _cites_failure(finding, sequence)):
             return place
@@ -165,7 +165,11 @@ def _find_subject(model: FaultModel, finding: Finding, sequence: SequenceRecord)
     """Return the daemon or resource that the step of an entry names; nothing if it is not known."""
     if "<awaited>" in model.step:
         stopped = sequence.find_step("Pacemaker stopped")
-        if stopped and finding.at is not None and finding.at >= max(stopped.ts - SLACK_S, sequence.began + SLACK_S):
+        if (
+            stopped
+            and finding.at is not None
+            and finding.at >= max(stopped.ts - ROUNDING_S, sequence.began + ROUNDING_S)
+        ):
             return COROSYNC  # the wait began only when Pacemaker was gone
         return _find_awaited(sequence) or ""
     if "<resource>" in model.step:

@@ -6,11 +6,12 @@ from functools import cache
 from typing import Any, Literal, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.state.fencing.requests import FencingRow
-from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S
-from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord
+from pcmklog.state.sequences.attempts import NEXT_LAYER_S
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord
 
 PARENT_ROLES = ("messaging", "mcp", "remote")
 
@@ -90,14 +91,14 @@ def _list_abrupt_ends(findings: Iterable[Finding], fencings: Iterable[FencingRow
 def _is_of_failed_startup(sign: Sign, latest: Sequence[SequenceRecord]) -> bool:
     """Return whether a failed start is the logged startup that has just ended in a shutdown."""
     startups = (one for one in latest if one.kind == sign.kind == "startup" and one.outcome in BAD_OUTCOMES)
-    return any(sign.at - startup.ended <= 2 * SLACK_S for startup in startups)
+    return any(sign.at - startup.ended <= 2 * ROUNDING_S for startup in startups)
 
 
 def _finds_stopped_node(sign: Sign, before: SequenceRecord | None, after: SequenceRecord | None) -> bool:
     """Return whether a start failed after a shutdown, and no startup accounts for it."""
     if before is None or before.kind != "shutdown":
         return False
-    return after is None or after.began - sign.at > SAME_ATTEMPT_S
+    return after is None or after.began - sign.at > NEXT_LAYER_S
 
 
 def _ends_running_node(end: Sign, before: SequenceRecord | None, after: SequenceRecord | None) -> bool:
@@ -109,4 +110,4 @@ def _ends_running_node(end: Sign, before: SequenceRecord | None, after: Sequence
     if end.finding:
         return True
     has_outlived = after is not None and after.kind == "shutdown"
-    return not has_outlived and (before is None or end.at - before.ended > SLACK_S)
+    return not has_outlived and (before is None or end.at - before.ended > ROUNDING_S)

@@ -11,9 +11,10 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import QUIET_MARGIN_S, ROUNDING_S
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.moves.statements import find_lines
-from pcmklog.incidents.causes.questions import SLACK_S, Case, WhyFailed
+from pcmklog.incidents.causes.questions import Case, WhyFailed
 from pcmklog.incidents.causes.suspects.ordering.attempts import list_failed_beginnings
 from pcmklog.incidents.causes.suspects.ordering.lacks import UsedThing, list_lacks, list_used_things, load_lacks
 from pcmklog.incidents.causes.suspects.ordering.victims import FIRST_USE_S, Victim, describe_link, describe_victim
@@ -32,7 +33,6 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store
 
 MAX_RUNS = 4  # good operations that are compared, the nearest first
-QUIET_S = 10.0  # before an operation, in which a program that only answers the resource logs nothing
 STEM_LENGTH = 5
 COMMON_WORDS = compile_lazily(
     r"start|stop|fail|error|serv|system|daemon|cluster|exit|time|status|resource|(?:the|for|and|not|with|from|was"
@@ -144,7 +144,7 @@ class UnitRanking:
             yield 3
         changed = times.ready or times.done or inf
         if self.own.is_startup:
-            yield -8 if any(began > changed + SLACK_S for began in self._failed_beginnings) else 0
+            yield -8 if any(began > changed + ROUNDING_S for began in self._failed_beginnings) else 0
             yield -1.5 if times.has_failed or changed < self._first_complaint else 0
             yield -1 if times.first > self.own.at else 0
             yield 0.5 / (1 + abs(changed - self.own.at) / 30)
@@ -152,7 +152,7 @@ class UnitRanking:
             yield -2 if times.began is None else 0  # without a process or a command, its stop changes almost nothing
             # A service may refuse its clients from the beginning of a stop that is still under way.
             delay = self._first_complaint - (changed if changed <= self._first_complaint else times.first)
-            yield 3 / (1 + max(delay, 0)) if delay >= -SLACK_S / 2 else 0
+            yield 3 / (1 + max(delay, 0)) if delay >= -ROUNDING_S / 2 else 0
 
     def _list_texts(self, name: str) -> list[str]:
         """Return the name and description of a unit as one text, followed by its settings and messages."""
@@ -212,7 +212,7 @@ class UnitRanking:
         """The programs that broke their silence while the resource was starting."""
         programs: set[str] = set()
         for node, began, ended in self._list_runs("start")[:MAX_RUNS]:
-            lines = read_lines(self.store, node, began - QUIET_S, ended)
+            lines = read_lines(self.store, node, began - QUIET_MARGIN_S, ended)
             programs |= {line.program for line in lines} - {line.program for line in lines if line.ts < began}
         return programs
 
@@ -251,7 +251,7 @@ def _is_awaited(units: SequenceUnits, name: str) -> bool:
         first, then = then, first
     if first is None or then is None or first.done is None:
         return False
-    return first.done - first.first > SLACK_S and 0 <= then.first - first.done <= SLACK_S
+    return first.done - first.first > ROUNDING_S and 0 <= then.first - first.done <= ROUNDING_S
 
 
 def _list_stems(text: str) -> set[str]:

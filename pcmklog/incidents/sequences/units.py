@@ -4,13 +4,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import BOOT_S, ROUNDING_S
 from pcmklog.incidents.causes.suspects.owners.units import is_foreign
 from pcmklog.incidents.claims.concluded import UnitOutOfOrder, UnitStartedLate
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.needs import NeededUnit, list_needs
 from pcmklog.incidents.sequences.unit_ranking import UnitRanking, find_victim
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.boots.boot_spans import BOOT_S, SLACK_S, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.sequence_steps import list_host_steps
 from pcmklog.state.host.boots.starting_units import list_starting_units
 from pcmklog.state.host.boots.unit_times import SequenceUnits, UnitTimes
@@ -140,7 +141,7 @@ def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator
     ends = {name: times.done for name, times in units.times.items() if times.done is not None}
     restarts = store.events("unit.restart_scheduled", node=node)
     restarted = {event.fields.get("unit") for event in restarts if units.since <= (event.ts or inf) <= units.until}
-    margin = 0.0 if failure.resource else SLACK_S  # most units start in the same second as Corosync
+    margin = 0.0 if failure.resource else ROUNDING_S  # most units start in the same second as Corosync
     for name, times in [*units.times.items()]:
         step = units.steps[name]
         if not _is_of_host(store, step, (".service", ".mount")):
@@ -151,7 +152,7 @@ def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator
             yield name, "starting"
         elif times.first > failure.at:
             # A queued job begins when another one ends.  A timer or an administrator starts a unit at any time.
-            has_waited = any(0 <= times.first - ts <= SLACK_S for other, ts in ends.items() if other != name)
+            has_waited = any(0 <= times.first - ts <= ROUNDING_S for other, ts in ends.items() if other != name)
             if (is_of_boot and has_waited) or name in restarted:
                 yield name, "queued"
         elif times.done is None or times.has_failed:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.causes.catalogue import get_step
 from pcmklog.incidents.causes.main_cause import has_several_harms
@@ -38,7 +39,6 @@ CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
 """Kinds of reasons: those that a cleanup lifts, and those that somebody has set for a while."""
-SLACK_S = 2.0  # between a scheduler input and the line about its transition
 
 
 class Harm(NamedTuple):
@@ -114,7 +114,7 @@ def list_doubled_data(store: Store, report: IncidentReport) -> Iterator[Harm]:
     for event in store.events("resource.active_twice"):
         name = strip_instance(event.fields.get("rsc", ""))
         failed = (fault.at for fault in faults if fault.at and name in fault.resources)
-        if any(abs(at - (event.ts or inf)) <= SLACK_S for at in failed):
+        if any(abs(at - (event.ts or inf)) <= SAME_MOMENT_S for at in failed):
             doubled.append(name)
     cib = load_latest_cib(store) if doubled else None
     for name in dict.fromkeys(map(strip_instance, doubled)):
@@ -183,7 +183,7 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
     roots = [reason for name in known for reason in placement.reasons(name) if not reason.after]
     yield from () if _was_restarted_in_place(report) else _list_settings(placement, roots)
     over = (
-        inf if report.incident.recovered is None else report.incident.recovered + SLACK_S
+        inf if report.incident.recovered is None else report.incident.recovered + SAME_MOMENT_S
     )  # later ones are not its own
     repaired = (
         " repaired=yes" if report.main_cause and report.main_cause.repair and not has_several_harms(report) else ""
@@ -214,7 +214,7 @@ def _was_erased(store: Store, failure: Reason) -> bool:
     if has_booted(store, failure.node, failure.at or inf):
         return True
     own = (row for row in read_fencings(store) if row.target == failure.node and row.is_done)
-    return any((row.ended or 0.0) >= (failure.at or inf) - SLACK_S for row in own)
+    return any((row.ended or 0.0) >= (failure.at or inf) - SAME_MOMENT_S for row in own)
 
 
 def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Harm]:
@@ -242,5 +242,5 @@ def _load_current_placement(store: Store) -> Placement | None:
     newest = find_input(store)
     if newest is None or newest.ts is None or not newest.has_status:
         return None
-    is_outdated = any((event.ts or 0.0) > newest.ts + SLACK_S for event in store.events("transition.calculated"))
+    is_outdated = any((event.ts or 0.0) > newest.ts + SAME_MOMENT_S for event in store.events("transition.calculated"))
     return None if is_outdated else load_placement(store, newest.source)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import get_step
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
@@ -23,7 +24,6 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-SAME_START_S = 2.0
 WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
 
 
@@ -49,7 +49,7 @@ def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> 
     is_of_daemon = fault.code in load_graph().barring_start and (fault.daemon or "program" not in fault.extra)
     since = find_lasting_start(store, fault.node or "") if is_of_daemon else None
     ends = (f.until or f.at or inf for f in report.findings if f.code == fault.code and f.node == fault.node)
-    if since is None or since <= max(ends, default=inf) + SAME_START_S:
+    if since is None or since <= max(ends, default=inf) + SAME_MOMENT_S:
         return None
     return render_step(store, fault, get_step("started-since"), {"time": clock(since)})
 

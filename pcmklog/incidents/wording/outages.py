@@ -3,8 +3,9 @@
 from collections.abc import Iterable, Sequence
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.claims import observed
-from pcmklog.state.resources.service_outages import MOMENT_S, was_cut_off
+from pcmklog.state.resources.service_outages import was_cut_off
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import (
@@ -17,7 +18,7 @@ from pcmklog.words import (
 
 MAX_NODES = 3  # that are named in a headline
 MAX_MEMBERS = 4  # of a group, that are named
-SHORTEST_S = 0.1
+SHORTEST_OUTAGE_S = 0.1  # a shorter outage is reported as "less than" this
 OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 
 
@@ -26,7 +27,7 @@ def format_outage_length(outage: Row) -> str:
     least = outage.ended - outage.latest if outage.is_end_seen else 0.0
     if outage.earliest is None:
         return format_range(least, None)
-    if outage.latest - outage.earliest > MOMENT_S or not outage.is_end_seen:
+    if outage.latest - outage.earliest > SAME_MOMENT_S or not outage.is_end_seen:
         return format_range(least, outage.ended - outage.earliest)
     return _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
 
@@ -43,7 +44,7 @@ def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.S
 def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
     """Return how, when and where a service went down and came back, as precisely as reports give that."""
     row = claim.outage
-    is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
+    is_exact = row.earliest is not None and row.latest - row.earliest <= SAME_MOMENT_S
     bounds = (row.began, row.ended) if is_exact else (row.earliest, row.latest, row.ended)
     is_local = row.is_partial or row.cause in IN_PLACE or row.sign in OCCASIONS or was_cut_off(row)
     end = (format_outage_length(row), row.target, row.is_end_seen) if row.ended is not None else row.unseen_on
@@ -161,9 +162,9 @@ def describe_length(outage: Row) -> str:
             if is_open
             else f"{span} at the latest"
         )
-    if outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S:
+    if outage.earliest is not None and outage.latest - outage.earliest <= SAME_MOMENT_S:
         length = _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
-        return f"for {length} at {clock(outage.began)}" if outage.seconds < MOMENT_S else f"for {length}, {span}"
+        return f"for {length} at {clock(outage.began)}" if outage.seconds < SAME_MOMENT_S else f"for {length}, {span}"
     return _describe_range(outage, span)
 
 
@@ -212,7 +213,7 @@ def _describe_begin(outage: Row) -> str:
         return f"{clock(outage.latest)} or earlier"
     if was_cut_off(outage):
         return f"{clock(outage.began)}, when {_name_end(outage)} ({_describe_cut(outage)})"
-    if outage.sign != "no response" and outage.latest - outage.earliest > MOMENT_S:
+    if outage.sign != "no response" and outage.latest - outage.earliest > SAME_MOMENT_S:
         return f"some time between {clock(outage.earliest)} and {clock(outage.latest)}"
     occasion = f", when {outage.source} {OCCASIONS[outage.sign]}" if outage.sign in OCCASIONS else ""
     return f"{'' if outage.basis == 'seen' else 'about '}{clock(outage.began)}{occasion}"
@@ -221,7 +222,7 @@ def _describe_begin(outage: Row) -> str:
 def _format_length(seconds: float, *, is_rough: bool) -> str:
     if is_rough:
         return "about a second or less" if round(seconds) <= 1 else f"about {format_whole(seconds)}"
-    return duration(seconds) if seconds >= SHORTEST_S else f"less than {duration(SHORTEST_S)}"
+    return duration(seconds) if seconds >= SHORTEST_OUTAGE_S else f"less than {duration(SHORTEST_OUTAGE_S)}"
 
 
 def format_whole(seconds: float) -> str:

@@ -18,14 +18,14 @@ from operator import attrgetter, itemgetter
 
 import numpy as np
 
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.ingest.identity.routine import skip_quiet_routine
 from pcmklog.ingest.time.backlog import BACKLOG_S, MARK_LATE_COPIES, order_backlogs
 from pcmklog.ingest.time.event_order import restore_file_order
 from pcmklog.store import Row, Store
 
-WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
 UNDATED_WINDOW_S = 60.0  # a line without a timestamp has the time of the line before it
-MAX_LAG_S = 180.0  # of a syslog daemon
+MAX_SYSLOG_LAG_S = 180.0  # by which a blocked syslog daemon can write a message late
 MANY_CLUSTERS = 100
 MAX_TRIED = 8  # clusters of equal sources that are tried: floods would cost their square
 # Clusters of keys of which not every cluster has all sources.
@@ -154,7 +154,9 @@ def _drop_lonely(rows: list[Row]) -> list[Row]:
             span = spans.setdefault(source, [first, last])
             span[1] = max(span[1], last)
     firsts, lasts = np.array([row[3:5] for row in rows]).T
-    near = sum((lasts >= begin - MAX_LAG_S) & (firsts <= end + MAX_LAG_S) for begin, end in spans.values())
+    near = sum(
+        (lasts >= begin - MAX_SYSLOG_LAG_S) & (firsts <= end + MAX_SYSLOG_LAG_S) for begin, end in spans.values()
+    )
     return [*compress(rows, near > np.array([len(row[-1]) for row in rows]))]
 
 
@@ -164,11 +166,11 @@ def _merge_late(clusters: list[_Cluster], read_logs: Callable[[], Mapping[int, R
     for later in clusters:
         before = waiting[later.pid]
         last = (own[-1] for sources, own in before.items() if own and sources.isdisjoint(later.sources))
-        fitting = (one for one in last if one.gap(later) <= MAX_LAG_S and _is_late_copy(one, later, read_logs()))
+        fitting = (one for one in last if one.gap(later) <= MAX_SYSLOG_LAG_S and _is_late_copy(one, later, read_logs()))
         if earlier := max(fitting, key=attrgetter("first"), default=None):
             before[earlier.sources].pop()
             earlier.take(later)
-            later.is_late = earlier.gap(later) > WINDOW_S
+            later.is_late = earlier.gap(later) > COPY_DELAY_S
         before[later.root().sources].append(later.root())
 
 
@@ -194,7 +196,7 @@ def _pair_near(clusters: list[_Cluster]) -> Iterator[tuple[_Cluster, _Cluster]]:
     for later in clusters:
         for sources, earlier in before.items():
             if sources.isdisjoint(later.sources):
-                window = UNDATED_WINDOW_S if later.loose else WINDOW_S
+                window = UNDATED_WINDOW_S if later.loose else COPY_DELAY_S
                 for cluster in earlier[-MAX_TRIED:]:
                     if later.first - cluster.first <= (UNDATED_WINDOW_S if cluster.loose else window):
                         yield cluster, later

@@ -18,7 +18,7 @@ from pcmklog.store import Store
 MANY_LINES = 2000  # of routine in one file, from which it is worth leaving any out
 MANY_REPEATS = 200  # of a line in one file
 EVERYDAY_HOURS = 100  # in which a line occurs that is no sign that anything happened
-MIN_FALL_S = 2.0
+MIN_ROUTINE_FALL_S = 2.0  # by which timestamps go back where the clock was set, and lines did not just change places
 HAS_MUCH_ROUTINE = "select 1 from raw_event where list_contains(?, kind) group by source having count(*) >= ? limit 1"
 LIMITS = "create temp table routine_limit as select ? as kinds, ? as repeats, ? as hours, ? as fall_s"
 SKIPPED = "skipped_fact"
@@ -27,7 +27,7 @@ SKIPPED = "skipped_fact"
 def skip_quiet_routine(store: Store) -> None:
     """Move the routine of quiet hours from `fact` to `skipped_fact`, which only a bundle with much routine gets."""
     if store.one(HAS_MUCH_ROUTINE, [*ROUTINE_KINDS], MANY_LINES):
-        store.execute(LIMITS, [*ROUTINE_KINDS], MANY_REPEATS, EVERYDAY_HOURS, MIN_FALL_S)
+        store.execute(LIMITS, [*ROUTINE_KINDS], MANY_REPEATS, EVERYDAY_HOURS, MIN_ROUTINE_FALL_S)
         store.script("routine")
 
 

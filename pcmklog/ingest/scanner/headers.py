@@ -14,6 +14,7 @@ import numpy as np
 
 from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.catalog import Template
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.parsers import Format, daemons
@@ -30,7 +31,6 @@ FIRST_WORD = compile_lazily(rb"\w+ ")
 MAX_CACHED_HEADS = 1 << 16  # of heads that are remembered; a log of a real cluster has some thousand
 SAMPLED_LINES = 16  # of a block, which tell its formats and where its messages begin
 LAST_LINES = 100  # lines at the end of a text that may have its last timestamp
-DAY_S = 86400
 DIGIT_COLUMNS = [4, 5, 7, 8, 10, 11, 13, 14]  # columns of the numbers of `Nov 02 10:15:01`
 DIGIT_VALUES_S = np.array([10 * DAY_S, DAY_S, 36000, 3600, 600, 60, 10, 1])
 TIMESTAMP_BYTES = 17  # bytes of a timestamp

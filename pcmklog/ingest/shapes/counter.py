@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.shapes.days import WrittenTime
 from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders
@@ -22,7 +23,6 @@ from pcmklog.ingest.shapes.twins import Twins
 from pcmklog.ingest.shapes.variables import find_numbers_in_names, identify_shape, mask_block, mask_tokens
 from pcmklog.model import ShapeRow
 from pcmklog.parsers import daemons
-from pcmklog.parsers.timestamps.finder import DAY_S
 
 RARE_LINES = 3  # of a shape in a block, up to which each has a row
 MAX_PERIODS = 32  # of a block; they are days unless it has more

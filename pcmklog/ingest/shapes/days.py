@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.common.windows import DAY_S
 
 # A time of day from its first colon on, and all behind it that may belong to the timestamp: AM or PM, zone and year.
 TIME_OF_DAY = compile_lazily(

@@ -15,6 +15,7 @@ from statistics import median
 from types import MappingProxyType
 from typing import NamedTuple
 
+from pcmklog.common.windows import CLOCK_NOISE_S, MAX_ZONE_DIFFERENCE_S, ZONE_STEP_S
 from pcmklog.ingest.files.excerpts import may_be_unordered
 from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
@@ -39,10 +40,8 @@ from pcmklog.ingest.time.sync.unsteady import (
 from pcmklog.store import Store
 
 ZONED = "select node from node_zone where proof in ('epoch', 'given')"
-ZONE_STEP_S = 900.0  # zones differ by multiples of a quarter of an hour
-MIN_ZONE_S, MAX_ZONE_S = 1800.0, 26 * 3600.0  # zones reach from UTC-12 to UTC+14
+MIN_ZONE_S = 1800.0  # zones reach from UTC-12 to UTC+14
 WHOLE_NOISE_S = 2.0  # timestamps of whole seconds: a smaller offset may be the cut of the timestamp
-PRECISE_NOISE_S = 0.05
 
 
 class ClockOffset(NamedTuple):
@@ -185,7 +184,7 @@ def _extract_zone(ahead: float, *, known: bool) -> float:
     (7200.0, 0.0)
     """
     steps = round(ahead / ZONE_STEP_S) * ZONE_STEP_S
-    may_be_zone = not known and abs(ahead) >= MIN_ZONE_S and abs(steps) <= MAX_ZONE_S
+    may_be_zone = not known and abs(ahead) >= MIN_ZONE_S and abs(steps) <= MAX_ZONE_DIFFERENCE_S
     return steps if may_be_zone and abs(ahead - steps) <= ZONE_STEP_S / 6 else 0.0
 
 
@@ -246,6 +245,6 @@ def _summarize_clock(
     sharp = any(not point.error for points in mine.values() for point in points)
     zone = _extract_zone(ahead, known=zones_known)
     offset = ahead - zone
-    if is_reference or abs(offset) < (PRECISE_NOISE_S if sharp else WHOLE_NOISE_S) or not mine:
+    if is_reference or abs(offset) < (CLOCK_NOISE_S if sharp else WHOLE_NOISE_S) or not mine:
         offset = 0.0
     return ClockOffset(node, round(offset, 3), zone, None, sum(map(len, mine.values())), None)

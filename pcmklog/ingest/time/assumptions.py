@@ -2,8 +2,9 @@
 
 from datetime import datetime
 
+from pcmklog.common.windows import DATE_TOLERANCE_S
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.ingest.time.years import SLACK_S, YEARLESS
+from pcmklog.ingest.time.years import YEARLESS
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.store import Store, once
 
@@ -13,7 +14,11 @@ ASSUMED_ZONE_PROOFS = ("times", "step", "others")
 
 def is_year_assumed(store: Store, ts: float) -> bool:
     """Return whether a time on the cluster's clock lies in logs without a proved year, and in no dated ones."""
-    spans = [is_assumed for first, last, is_assumed in _list_spans(store) if first - SLACK_S <= ts <= last + SLACK_S]
+    spans = [
+        is_assumed
+        for first, last, is_assumed in _list_spans(store)
+        if first - DATE_TOLERANCE_S <= ts <= last + DATE_TOLERANCE_S
+    ]
     return bool(spans) and all(spans)
 
 

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, tzinfo
 
 import numpy as np
 
-from pcmklog.ingest.time.line_offsets import AROUND_S, find_fall, measure_distances
+from pcmklog.ingest.time.line_offsets import REPEATED_HOUR_CONTEXT_S, find_fall, measure_distances
 from pcmklog.ingest.time.zone_rules import OffsetChange, list_changes
 from pcmklog.ingest.time.zones import find_changes, find_local_span, get_rules
 from pcmklog.store import Store, once
@@ -17,7 +17,8 @@ qualify lag(utc_offset) over (order by line) is distinct from utc_offset
 order by line
 """
 LOGGED_AROUND = f"""
-select distinct logged from event join unnest(?::double[]) as change(ts) on abs(logged - change.ts) <= {AROUND_S}
+select distinct logged from event join unnest(?::double[]) as change(ts)
+  on abs(logged - change.ts) <= {REPEATED_HOUR_CONTEXT_S}
 order by logged
 """  # noqa: S608 - constants
 

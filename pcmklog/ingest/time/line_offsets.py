@@ -10,10 +10,11 @@ from collections.abc import Sequence
 import numpy as np
 
 from pcmklog.database.rows import group_rows
-from pcmklog.ingest.time.zone_rules import MIN_FALL_S, OffsetChange
+from pcmklog.ingest.time.zone_rules import MIN_WINTER_FALL_S, OffsetChange
 from pcmklog.store import Store
 
-AROUND_S = 7200.0  # before and after a change, in which other lines help to place those of the repeated hour
+# Before and after a change, in which other lines help to place those of the repeated hour.
+REPEATED_HOUR_CONTEXT_S = 7200.0
 SILENCE_COST = 4.0  # of an hour without a line in the middle of a log; as much as one line a minute from all others
 # The events of nodes, and the first and last timestamp of their files, as if these stood above and below all lines.
 STAMPED = """
@@ -40,7 +41,7 @@ select distinct ts from (
   select local_time - zone as ts from ({STAMPED}) where zone is not null
   union all select epoch from epoch_line
   union all select local_time - utc_offset from zoned where local_time < $1 or local_time >= $2
-) where abs(ts - $3) <= {AROUND_S}
+) where abs(ts - $3) <= {REPEATED_HOUR_CONTEXT_S}
 """  # noqa: S608 - constants
 TURNED = """
 update zoned set utc_offset = $1
@@ -93,7 +94,7 @@ def _place_repeated_hour(store: Store, change: OffsetChange) -> bool:
 
 def find_fall(local_times: np.ndarray) -> int | None:
     """Return the index of the first time that lies far before the one above it."""
-    falls = np.flatnonzero(np.diff(local_times) < -MIN_FALL_S)
+    falls = np.flatnonzero(np.diff(local_times) < -MIN_WINTER_FALL_S)
     return int(falls[0]) + 1 if len(falls) else None
 
 

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.database.rows import make_row
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.store import Row, Store
 
 # How far the clock was ahead at the event that is nearest to each time; of two equally near that before it.

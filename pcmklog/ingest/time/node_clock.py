@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 
 import numpy as np
 
+from pcmklog.common.windows import CLOCK_NOISE_S, DAY_S, ROUNDING_S
 from pcmklog.ingest.time.daylight_saving import (
     choose_utc_offset,
     compute_utc_offsets,
@@ -17,12 +18,10 @@ from pcmklog.ingest.time.daylight_saving import (
 )
 from pcmklog.ingest.time.local_time import make_zone
 from pcmklog.ingest.time.unsteady_offsets import UnsteadyClock, load_unsteady_clocks
-from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp, find_timestamp, remove_colours
+from pcmklog.parsers.timestamps.finder import Timestamp, find_timestamp, remove_colours
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.store import Store, once
 
-# The smallest offsets that timestamps with and without a fraction can show; as in `aligned.sql`.
-MIN_PRECISE_OFFSET_S, MIN_WHOLE_OFFSET_S = 0.05, 1.0
 YEARLESS_AHEAD_S = 31 * DAY_S  # by which another log may go on after the cluster's logs end
 
 
@@ -78,8 +77,8 @@ class NodeClock:
     def corrects_only_fractions(self) -> bool:
         """Whether the clock was wrong by so little that timestamps of whole seconds stay as they are."""
         if self.unsteady:
-            return bool(np.abs(self.unsteady.offsets).max() < MIN_WHOLE_OFFSET_S)
-        return not self.is_given and MIN_PRECISE_OFFSET_S <= abs(self.offset_s) < MIN_WHOLE_OFFSET_S
+            return bool(np.abs(self.unsteady.offsets).max() < ROUNDING_S)
+        return not self.is_given and CLOCK_NOISE_S <= abs(self.offset_s) < ROUNDING_S
 
     def get_utc_offset(self, local_time: float) -> float:
         """Return the offset of the node's zone at a local time; in a repeated hour, the nearest event decides."""
@@ -138,7 +137,7 @@ class NodeClock:
         return np.asarray(logged - self.zone_s - self._get_steady_offset())
 
     def _get_steady_offset(self) -> float:
-        return self.offset_s if self.is_given or abs(self.offset_s) >= MIN_PRECISE_OFFSET_S else 0.0
+        return self.offset_s if self.is_given or abs(self.offset_s) >= CLOCK_NOISE_S else 0.0
 
     def find_timestamp(self, line: str) -> Timestamp | None:
         """Return the timestamp near the start of a line of this node; its place is that without colours."""

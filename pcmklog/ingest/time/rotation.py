@@ -11,12 +11,12 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DATE_TOLERANCE_S
 from pcmklog.store import Row, Store
 
 YEARLESS = 1000  # below, `last_year` counts the turns of the year
-SLACK_S = 2 * 86400.0  # zones, and timestamps of a clock that was a bit ahead
 MIN_FILE_TIME_S, MAX_FILE_TIME_S = 86400 * 366.0, 4102444800.0  # times of files before 1971 or after 2099 are none
-MAX_GAP_S = 90 * 86400.0  # a log goes on within that time where it was rotated
+MAX_ROTATION_GAP_S = 90 * 86400.0  # a log goes on within that time where it was rotated
 LEAP_CYCLE_YEARS = 8  # years without a 29 February are seven at most
 # `.txt` is what supportconfig makes of the suffix of a compression.
 ROTATED = compile_lazily(
@@ -87,7 +87,7 @@ def estimate_base_years(sources: list[Row]) -> dict[int, int]:
             year = _estimate_base_year(older.source, _least(limits[older.source.id], begin))
             end = _get_line_time(older.source, "last", year)
             # A copy under such a name, and the file of another node, have the same time as the newer one.
-            if end is not None and begin - end < MAX_GAP_S:
+            if end is not None and begin - end < MAX_ROTATION_GAP_S:
                 years[older.source.id] = year
     return {source: year for source, year in years.items() if year is not None}
 
@@ -181,10 +181,10 @@ def _estimate_base_year(source: Row, limit: float | None) -> int | None:
         return None
     if source.last_year >= YEARLESS:  # a first line without a year is not behind it
         first = _move_to_year(source.first_local, source.last_year) if source.first_year < YEARLESS else None
-        return None if first is None else int(source.last_year - (first > source.last_local + SLACK_S))
-    latest = datetime.fromtimestamp(limit + SLACK_S, UTC).year
+        return None if first is None else int(source.last_year - (first > source.last_local + DATE_TOLERANCE_S))
+    latest = datetime.fromtimestamp(limit + DATE_TOLERANCE_S, UTC).year
     for year in range(latest, latest - LEAP_CYCLE_YEARS - 1, -1):
         last = _move_to_year(source.last_local, year)
-        if last is not None and last <= limit + SLACK_S:
+        if last is not None and last <= limit + DATE_TOLERANCE_S:
             return int(year - source.last_year)
     return None

@@ -9,7 +9,7 @@ from datetime import tzinfo
 from typing import NamedTuple
 
 from pcmklog.ingest.time.line_offsets import STAMPED
-from pcmklog.ingest.time.zone_rules import MIN_FALL_S, OffsetChange, get_offset, list_changes
+from pcmklog.ingest.time.zone_rules import MIN_WINTER_FALL_S, OffsetChange, get_offset, list_changes
 from pcmklog.store import Store
 
 MIN_AGREEING_SHARE = 0.9  # of the proofs have to agree with a zone that is known by name
@@ -28,7 +28,7 @@ line as (
 select node, shown, set_to,
   bool_or(local_time >= shown and local_time < set_to) as is_refuted,
   coalesce(case when set_to < shown
-    then bool_or(above - local_time > {MIN_FALL_S} and above < shown and local_time >= set_to)
+    then bool_or(above - local_time > {MIN_WINTER_FALL_S} and above < shown and local_time >= set_to)
     else min(local_time) filter (local_time >= set_to) - max(local_time) filter (local_time < shown)
       <= set_to - shown + {MAX_QUIET_S}
   end, false) as is_shown

@@ -9,7 +9,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.ingest.time.sync.clock_models import MIN_FALL_S, MIN_STEP_S
+from pcmklog.common.windows import ROUNDING_S
+from pcmklog.ingest.time.sync.clock_models import MIN_STEP_S
 from pcmklog.store import Query, Row, Store, once
 
 EVENTS = Query(
@@ -94,7 +95,7 @@ def _is_after(step: Row, logged: np.ndarray) -> np.ndarray:
         was, now = logged[:-1], logged[1:]
         low, high = sorted((step.last_before, step.first_after))
         is_near = (low <= was) & (was <= high - jump) & (low + jump <= now) & (now <= high)
-        falls = np.flatnonzero((was - now >= MIN_FALL_S) & is_near)
+        falls = np.flatnonzero((was - now >= ROUNDING_S) & is_near)
         if len(falls):
             return np.arange(len(logged)) > int(falls[np.argmax((was - now)[falls])])
     return np.asarray(logged > _find_step_time(step))

@@ -10,8 +10,8 @@ from datetime import UTC, datetime
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 
-DAY_S = 86400.0
 MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 MONTH = rf"(?P<name>(?i:{'|'.join(MONTHS)}))[a-z]{{0,6}}\.?"
 YEAR = r"(?P<year>(?:19|20)\d\d)(?!\d|\.\d)"

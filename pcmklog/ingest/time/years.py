@@ -17,6 +17,7 @@ from collections import Counter
 from datetime import UTC, datetime
 from functools import lru_cache
 
+from pcmklog.common.windows import DATE_TOLERANCE_S, MAX_UTC_OFFSET_S
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.time.rotation import read_date_in_name
 from pcmklog.ingest.time.written_dates import WrittenDate, find_written_dates
@@ -24,11 +25,9 @@ from pcmklog.model import Note
 from pcmklog.store import Query, Row, Store
 
 YEARLESS = 1000
-SLACK_S = 2 * 86400.0  # zones, and timestamps written after the time that limits them
 MAX_COLLECTION_DELAY_S = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
 MAX_FAILURE_AGE_S = 31 * 86400.0  # a failure that is repeated later proves no year
 COPIED_AFTER_S = 330 * 86400.0
-MAX_UTC_OFFSET_S = 15 * 3600.0  # no zone is further from UTC
 MAX_PASTE_FILES = 8
 SOURCES = """
 select id, node, path, mtime, base_year, first_year, first_local, last_year, last_local from source
@@ -125,7 +124,7 @@ def _read_written_dates(store: Store) -> list[WrittenDate]:
 
 def _choose_written_year(source: Row, dates: list[WrittenDate]) -> tuple[int, str, int] | None:
     """Return the year that most of these dates prove, else the last one before a mail; no date is after the file."""
-    dates = [date for date in dates if not source.mtime or date.at <= source.mtime + SLACK_S]
+    dates = [date for date in dates if not source.mtime or date.at <= source.mtime + DATE_TOLERANCE_S]
     fitting: Counter[int] = Counter()
     for date in dates if source.first_local is not None else ():
         middle = datetime.fromtimestamp(date.at, UTC).year
@@ -148,7 +147,8 @@ def _is_fresh(source: Row, first_year: int) -> bool:
     """Return whether the time of a file or the date in its name lies just behind its last line."""
     last = move_to_year(source.last_local, first_year + source.last_year)
     return any(
-        at and -SLACK_S <= at - last <= MAX_COLLECTION_DELAY_S for at in (source.mtime, read_date_in_name(source.path))
+        at and -DATE_TOLERANCE_S <= at - last <= MAX_COLLECTION_DELAY_S
+        for at in (source.mtime, read_date_in_name(source.path))
     )
 
 
@@ -241,7 +241,7 @@ def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float
     found = []
     for row in store.rows(FAILURES):
         year = datetime.fromtimestamp(row.named, UTC).year
-        at = move_to_year(row.local, year + (move_to_year(row.local, year) < row.named - SLACK_S))
+        at = move_to_year(row.local, year + (move_to_year(row.local, year) < row.named - DATE_TOLERANCE_S))
         found.append((row.node, at, at - row.named))
     return found
 
@@ -249,7 +249,7 @@ def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float
 def _find_last_year(source: Row, dated_time: float) -> int | None:
     """Return the year of the last line, if it was within days of that time."""
     for year, at in _move_around(source.last_local, dated_time // 86400):
-        if abs(at - dated_time) <= SLACK_S:
+        if abs(at - dated_time) <= DATE_TOLERANCE_S:
             return year
     return None
 
@@ -263,7 +263,7 @@ def _move_around(local: float, day: float) -> tuple[tuple[int, float], ...]:
 def _find_latest_year(source: Row, limit: float) -> int:
     """Return the year of the first line, when the last one is not younger than the limit."""
     year = datetime.fromtimestamp(limit, UTC).year
-    if move_to_year(source.last_local, year) > limit + SLACK_S:
+    if move_to_year(source.last_local, year) > limit + DATE_TOLERANCE_S:
         year -= 1
     return int(year - source.last_year)
 

@@ -4,9 +4,10 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timezone, tzinfo
 from typing import NamedTuple
 
-DAY_S = 86400.0
+from pcmklog.common.windows import DAY_S
+
 MAX_SPAN_S = 51 * 366 * DAY_S  # logs that seem longer have a wrong date
-MIN_FALL_S = 1200.0  # by which timestamps go back where the clock was set back for the winter
+MIN_WINTER_FALL_S = 1200.0  # by which timestamps go back where the clock was set back for the winter
 # Zones that stand for their rules, where the logs show a change and no file names the zone.
 RULES = (
     "Europe/London", "Europe/Berlin", "Europe/Helsinki", "America/New_York", "America/Chicago", "America/Denver",

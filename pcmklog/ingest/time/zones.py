@@ -27,6 +27,7 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import MAX_UTC_OFFSET_S, ZONE_STEP_S
 from pcmklog.database.rows import add_columns, sort_rows
 from pcmklog.ingest.time.line_offsets import save_line_offsets
 from pcmklog.ingest.time.unnamed_zones import MIN_AGREEING_SHARE, Sighting, find_rules
@@ -36,8 +37,6 @@ from pcmklog.model import Note, PcmklogError
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import format_utc_offset, listing
 
-ZONE_STEP_S = 900.0
-MAX_UTC_OFFSET_S = 15 * 3600.0  # no zone is further from UTC
 MAX_WRITE_DELAY_S = 5.0  # seconds from the last line of a log to the time of its file
 MIN_APART_S = 60.0  # seconds between the last lines of two logs, so that they bear each other out
 EARLIEST_S, LATEST_S = 631152000.0, 2208988800.0  # 1990 and 2040; a clock that shows another year was not set

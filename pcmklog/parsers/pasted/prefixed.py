@@ -17,6 +17,7 @@ from string import ascii_letters, digits
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S, ROUNDING_S
 from pcmklog.parsers.records import ANY_DAY, Finder, FoundRecord
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import Time, parse_time
@@ -42,7 +43,6 @@ NO_ENDING = f"{ascii_letters}{digits}.)]".encode()  # last letters of most lines
 MAIL_MARKS = compile_lazily(rb"(?:> ?)+")
 LONGEST_ENDING = 100  # bytes
 FEW = 60  # records: a paste, whose first line may stand behind other words
-DAY_S, RELAY_S = 86400, 1  # syslog stamps a record that it relays within a second
 PIECES = compile_lazily(rb"\d+|[ \t]+|[^\d \t]+")
 
 
@@ -190,7 +190,7 @@ def _keep_date(text: bytes, start: int) -> bytes:
     """Return the record at `start`; one without a date gets the timestamp before it, if their times agree."""
     inner = parse_time(text, start) if text[start + 2 : start + 3] == b":" else None
     outer = parse_time(text) if inner and not inner.month else None
-    if not (inner and outer and outer.month and (_count_seconds(outer) - _count_seconds(inner)) % DAY_S <= RELAY_S):
+    if not (inner and outer and outer.month and (_count_seconds(outer) - _count_seconds(inner)) % DAY_S <= ROUNDING_S):
         return text[start:]
     return text[: outer.end] + text[inner.end :]
 

@@ -8,11 +8,11 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.parsers import formats
 from pcmklog.parsers.logs import blackbox
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
 
-DAY_S = 86400.0
 LEVEL_WIDTH = len("warning ")
 PLACE_VALUES = np.array([1000, 100, 10, 1])
 CLOCK_VALUES_S = np.array([36000, 3600, 0, 600, 60, 0, 10, 1])  # of the characters of `10:15:01`
@@ -106,7 +106,7 @@ def _read_time_of_day(c: np.ndarray) -> np.ndarray:
 
 def _to_seconds(years: np.ndarray, months: np.ndarray, days: np.ndarray, clock: np.ndarray) -> np.ndarray:
     firsts = ((years - 1970) * 12 + months - 1).astype("datetime64[M]").astype("datetime64[D]").astype(np.int64)
-    return np.asarray((firsts + days - 1) * DAY_S + clock)
+    return np.asarray((firsts + days - 1) * DAY_S + clock, dtype=float)
 
 
 def _read_fraction(block: np.ndarray, at: np.ndarray, ends: np.ndarray) -> tuple[np.ndarray, np.ndarray]:

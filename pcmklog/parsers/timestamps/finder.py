@@ -46,7 +46,6 @@ MAX_PREFIX = 64  # characters in front of a timestamp
 MAX_PREFIX_WORDS = 3  # a listing of files or logins has more
 MAX_LENGTH = 56  # of a timestamp
 MAX_OFFSET_S = 14 * 3600
-DAY_S = 86400.0
 
 
 class Timestamp(NamedTuple):

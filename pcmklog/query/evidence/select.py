@@ -8,9 +8,9 @@ from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.causes.citations import read_typed_commands
 from pcmklog.incidents.causes.kept import hash_context
-from pcmklog.incidents.causes.questions import REACTION_S
 from pcmklog.incidents.comparisons.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident, focus_on_span
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.incident_report import IncidentReport
     from pcmklog.store import Store
 
-END_S = 60.0  # before the end of the logs, which is the focus where nothing was found
+FINAL_FOCUS_S = 60.0  # before the end of the logs, which is the focus where nothing was found
 AFTERWARDS_S = 600.0
 RESTORING = ("clears_failures", "reboots", "starts_or_stops_unit", "fences")  # kinds of commands
 MAX_NAMED = 5
@@ -160,7 +160,7 @@ def _list_afterwards(
         return
     since = _date_failure(incident.began, findings)
     ended = incident.recovered or incident.ended or since
-    later = (max(one.began - REACTION_S, ended) for one in incidents if one.began and one.began > ended)
+    later = (max(one.began - COMMAND_EFFECT_S, ended) for one in incidents if one.began and one.began > ended)
     until = inf if incident.is_open else min([ended + AFTERWARDS_S, *later])
     changing = {one.activity for one in read_change_history(store).list_between(since, until) if one.kind != "ran"}
     typed = read_typed_commands(store, since, until, None)[::-1]
@@ -196,7 +196,7 @@ def _make_focus(
         return focus
     end = find_coverage(store).find_end()
     own = [finding for finding in findings if choice.incident and finding.id in choice.incident.findings]
-    return None if end is None else focus_on_span(end - END_S, end, incidents, own)
+    return None if end is None else focus_on_span(end - FINAL_FOCUS_S, end, incidents, own)
 
 
 def _make_incident(finding: Finding) -> Incident:

@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.model import Evidence, Finding
@@ -25,7 +26,7 @@ from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.selection import FoldedEntry, fold_repeats, select_period
 from pcmklog.words import NOBODY, clock, format_iso
 
-COMMANDS_BEFORE_S, LOG_BEFORE_S = 86_400.0, 60.0
+LOG_MARGIN_S = 60.0  # around an incident, in which timeline entries and lines are listed
 MAX_COMMANDS = 100  # before the incident, and again after it
 MAX_LOG_LINES = 200  # the latest; a text has room for fewer
 
@@ -43,7 +44,7 @@ def collect_unranked(done: Examined, choice: Choice) -> UnrankedLists | None:
     if report := find_report(choice):
         entries = select_entries(store, report)
     else:
-        entries = _select_usual(store, incident.began - LOG_BEFORE_S, ended + LOG_BEFORE_S)
+        entries = _select_usual(store, incident.began - LOG_MARGIN_S, ended + LOG_MARGIN_S)
     lists = _collect_entries(store, entries, incident.began, inf if incident.is_open else ended + AFTERWARDS_S)
     failure = _find_first_failure([finding for finding in findings if finding.id in incident.findings])
     node = failure.node if failure and failure.node != NOBODY else None
@@ -59,7 +60,7 @@ def _select_usual(store: Store, since: float, until: float) -> list[Entry]:
 def _collect_entries(store: Store, entries: Sequence[Entry], began: float, until: float) -> UnrankedLists:
     """Return a timeline, and the administration that it lacks from a day before it `began`."""
     shown = set(entries)
-    around = _select_usual(store, began - COMMANDS_BEFORE_S, until)
+    around = _select_usual(store, began - RECENT_ACTIVITY_S, until)
     acts = [entry for entry in around if load_kinds()[entry.kind].subject == "administration" and entry not in shown]
     timeline, commands = [*fold_repeats(entries)], [*fold_repeats(acts)]
     return {
@@ -109,7 +110,7 @@ def _write_entries(store: Store, entries: Sequence[FoldedEntry]) -> list[Unranke
 
 def _read_log(store: Store, node: str | None, at: float) -> list[UnrankedRow]:
     """Return the last lines up to a time, of one node or else of all.  Pacemaker's own lines would fill the list."""
-    lines = read_placed_lines(store, at - LOG_BEFORE_S, at, [node] if node else [])
+    lines = read_placed_lines(store, at - LOG_MARGIN_S, at, [node] if node else [])
     last = deque((line for line in lines if not _is_of_pacemaker(line.text)), MAX_LOG_LINES)
     return [_make_row(line.ts, Evidence(line.node, line.file, line.line, line.text)) for line in condense_lines(last)]
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.windows import SAME_LOSS_S
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.query.notes.entry_keys import KeyOfRow
 from pcmklog.report import facts
@@ -12,7 +13,6 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Store
 from pcmklog.timeline.entry import Entry, Proof, load_kinds
 
-JOINING_S = 10.0  # between the lines of Corosync and Pacemaker about one node's return
 JOINING = """
 select id from event where kind = 'node.state' and (fields->>'state') = 'member' and (fields->>'node') = ?
   and ts between ? and ?
@@ -57,7 +57,7 @@ def _list_proofs(store: Store, report: IncidentReport, rows: Sequence[IncidentRo
 def _list_further_witnesses(store: Store, report: IncidentReport, entry: Entry) -> Iterator[Proof]:
     """Yield the lines in which Pacemaker notices or confirms an event that another line dates."""
     if entry.kind in ("node-joined", "node-rejoined"):
-        yield from (row.id for row in store.rows(JOINING, entry.node, entry.ts - JOINING_S, entry.ts + JOINING_S))
+        yield from (row.id for row in store.rows(JOINING, entry.node, entry.ts - SAME_LOSS_S, entry.ts + SAME_LOSS_S))
     elif (milestone := load_kinds()[entry.kind].milestone) in ("down", "up"):
         for outage in (claim.outage for claim in report.outages if claim.outage.resource == entry.details.resource):
             members = (outage, *outage.members)

@@ -12,7 +12,7 @@ from pcmklog.query.notes.labels import HEADER, PRIVATE, WITHHELD
 from pcmklog.query.notes.parse import Field, Section
 from pcmklog.query.notes.times import TIME, ZONE, read_event, read_zone
 from pcmklog.query.timeline.time_parser import TimeContext, parse_time
-from pcmklog.query.timeline.zone_hint import MARGIN_S, is_in_logs
+from pcmklog.query.timeline.zone_hint import TYPED_TIME_MARGIN_S, is_in_logs
 from pcmklog.report.code_blocks import omit_code
 from pcmklog.report.facts import Row
 from pcmklog.report.notes.note_types import NotedEvent
@@ -110,6 +110,6 @@ def _fits_logs(store: Store, time: str, zone: Zone) -> bool:
         return False
     first, last = extent
     with suppress(PcmklogError):
-        at = parse_time(time, TimeContext(first - MARGIN_S, last + MARGIN_S, {}, zone))
+        at = parse_time(time, TimeContext(first - TYPED_TIME_MARGIN_S, last + TYPED_TIME_MARGIN_S, {}, zone))
         return is_in_logs(at, TimeContext(first, last, {}))
     return False

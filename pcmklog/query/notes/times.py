@@ -5,12 +5,13 @@ from contextlib import suppress
 from datetime import datetime, timedelta, timezone, tzinfo
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.clock_files import OFFSETS
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
-from pcmklog.query.timeline.time_parser import DAY, TimeContext, list_readings, parse_time
+from pcmklog.query.timeline.time_parser import TimeContext, list_readings, parse_time
 from pcmklog.report.notes.note_types import NotedEvent
 from pcmklog.words import Zone, format_iso
 
@@ -34,7 +35,7 @@ def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
             zone, rest = Zone(name=written[0], rules=rules), rest[written.end() :]
         if words := TEXT.fullmatch(rest):
             with suppress(PcmklogError):
-                at = parse_time(time[1], TimeContext(near - DAY / 2, near + DAY / 2, {}, zone))
+                at = parse_time(time[1], TimeContext(near - DAY_S / 2, near + DAY_S / 2, {}, zone))
                 at = min(list_readings(at, zone), key=lambda reading: abs(reading - near))
                 return {"at": format_iso(at), "text": words[1]}
     raise PcmklogError("This has no time such as 14:20 to place it by")

@@ -2,14 +2,15 @@
 
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import Line
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, Command, read_commands
-from pcmklog.state.nodes.shutdown_requests import BEFORE_S, OWN_DECISIONS, index_shutdown_requests
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.nodes.shutdown_requests import OWN_DECISIONS, SHUTDOWN_REQUEST_S, index_shutdown_requests
+from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store, once
 
 COMMAND_KINDS = {"startup": "starts_cluster", "shutdown": "stops_cluster"}
@@ -36,8 +37,8 @@ class SequenceRequest(NamedTuple):
 def find_request(store: Store, sequence: SequenceRecord) -> SequenceRequest | None:
     """Return the cluster's own decision, or else a typed command, or else what passed the request on."""
     if sequence.kind == "startup":
-        since = max(sequence.earliest, sequence.began - BEFORE_S)
-        unit = _index_unit_starts(store).first(sequence.node, since, sequence.began + SLACK_S)
+        since = max(sequence.earliest, sequence.began - SHUTDOWN_REQUEST_S)
+        unit = _index_unit_starts(store).first(sequence.node, since, sequence.began + ROUNDING_S)
         return _find_command(store, sequence) or (SequenceRequest("systemd", unit.id) if unit else None)
     words, events = index_shutdown_requests(store).find_requester(sequence.node, sequence.began)
     if words is None:
@@ -58,10 +59,12 @@ def is_aimed_at(command: Command, node: str) -> bool:
 
 def _find_command(store: Store, sequence: SequenceRecord) -> SequenceRequest | None:
     for row in reversed(
-        _index_commands(store).between([sequence.kind], sequence.began - BEFORE_S, sequence.began + SLACK_S)
+        _index_commands(store).between(
+            [sequence.kind], sequence.began - SHUTDOWN_REQUEST_S, sequence.began + ROUNDING_S
+        )
     ):
         command = row.command
-        is_spent = command.ts < sequence.earliest - SLACK_S and "restart" not in command.text.split()
+        is_spent = command.ts < sequence.earliest - ROUNDING_S and "restart" not in command.text.split()
         if is_aimed_at(command, sequence.node) and not is_spent:
             where = f"on {command.node}" if command.node not in (None, sequence.node) else ""
             who = f"{command.user} {where}".strip()

@@ -16,6 +16,7 @@ import duckdb
 import numpy as np
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import REPORT_RESOLUTION_S
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays, open_database
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
@@ -46,7 +47,6 @@ CATALOG = compile_lazily(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", 
 NAMES_LOG = compile_lazily(r"\b(?:log|query|query_table|json_execute_serialized_sql)\b", re.IGNORECASE)
 """In questions that may read the log although DuckDB does not list it among their tables."""
 MANY = 200_000  # lines
-SLACK = 0.001  # seconds, for times that are rounded
 SHAPE_BATCH = 20_000
 CREATE_LINES = "create or replace table filled.log (time timestamptz, origin integer, line bigint, text varchar)"
 """Node and file have one number: to write their names in each row takes longer than to read the lines."""
@@ -186,7 +186,9 @@ class BundleSession(SqlSession):
         self._tables.execute(f"attach '{escape_sql_path(self._path(source))}' as filled")
         try:
             self._tables.execute(CREATE_LINES)
-            self._log_columns = self._insert_lines(first - SLACK, last + SLACK, patterns, with_text=with_text)
+            self._log_columns = self._insert_lines(
+                first - REPORT_RESOLUTION_S, last + REPORT_RESOLUTION_S, patterns, with_text=with_text
+            )
         finally:
             # To compress few lines, or only numbers, takes longer than to write them.
             self._tables.execute(

@@ -5,11 +5,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from math import inf
 
+from pcmklog.common.windows import REPORT_RESOLUTION_S
 from pcmklog.database import views
 from pcmklog.query.search.found_lines import get_log_index, sort_lines
 from pcmklog.query.search.log_search import Scope, search_logs
 from pcmklog.query.search.sieve import Sieve
-from pcmklog.query.sql.answers import SLACK, insert_shapes
+from pcmklog.query.sql.answers import insert_shapes
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.syntax import Node, list_nodes, parse_select
 from pcmklog.store import Store
@@ -62,7 +63,9 @@ class StoreViews:
         self._log_range = inf, -inf
         connection.execute(f"truncate {views.SCHEMA}.{views.LOG}")
         store, index = self._store, get_log_index(self._store)
-        for lines in sort_lines(store, search_logs(store, Scope(first - SLACK, last + SLACK), Sieve(store))):
+        for lines in sort_lines(
+            store, search_logs(store, Scope(first - REPORT_RESOLUTION_S, last + REPORT_RESOLUTION_S), Sieve(store))
+        ):
             nodes, files = index.name_nodes(lines.node), index.paths[lines.file]
             columns = {"ts": lines.ts, "node": nodes, "file": files, "line": lines.line, "text": lines.text}
             connection.register("batch", columns)

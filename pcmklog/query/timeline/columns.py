@@ -26,8 +26,8 @@ NARROWEST = 24  # a message is never cut to less
 MIN_COLUMN = 56  # narrower columns would cut most messages before their subject
 NODE_TIME = len("[14:03:22.123] ")
 LONGEST_NAME = 20  # before what a node said
-SILENCE_S = 60.0
-CLOSE = 120.0  # seconds of a timeline that need no closer look
+NOTABLE_PAUSE_S = 60.0  # a longer pause between two rows is printed
+CLOSE_UP_S = 120.0  # a shorter timeline needs no closer look
 DIFFERS_S = 0.0015  # less is the rounding of a stamp
 BARS = {
     "quorate": ("│", "32", "with quorum"),
@@ -87,7 +87,7 @@ class _Page:
         yield ""
         if self.brief and (grave := _gravest(line.findings)):
             yield from (self._finding(finding.at or 0.0, finding) for finding in grave)
-            if line.until - line.since > CLOSE:
+            if line.until - line.since > CLOSE_UP_S:
                 yield self._in(f"{'':{TIME}} Look closer with --around {grave[0].id}.", QUIET)
             yield ""
         if self.listed:
@@ -116,7 +116,9 @@ class _Page:
                 yield from self._moment(*routine[0], before)
                 before, routine = routine[0][0], []
             said = (
-                [format_exact_duration(at - before)] if rows and before is not None and at - before > SILENCE_S else []
+                [format_exact_duration(at - before)]
+                if rows and before is not None and at - before > NOTABLE_PAUSE_S
+                else []
             )
             said += [format_count(sum(map(_times, routine)), "routine event")] if routine else []
             if said:

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.grouping.incidents import Incident
     from pcmklog.query.timeline.time_parser import TimeContext
 
-AROUND_S = 60.0  # what is shown before and after the moment that was asked for
+DEFAULT_WITHIN_S = 60.0  # what is shown before and after the moment that was asked for
 NOTABLE = ("corosync.ready", "child.forked", "controller.state")
 """Kinds that are shown without `--min-severity`, as those of `topics` are, though some releases log them as info."""
 
@@ -298,7 +298,7 @@ def _resolve_around(
         since, until = date_incident(find_incident(incidents, around))
     else:
         since = until = time_parser.parse_time(around, known)
-    margin = time_parser.parse_duration(within) if within else AROUND_S
+    margin = time_parser.parse_duration(within) if within else DEFAULT_WITHIN_S
     return since - margin, until + margin
 
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import pyparsing as pp
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import PREFIX, date_incident, find_incident
@@ -21,9 +22,8 @@ from pcmklog.words import NODE_TIME, Zone, display_zone, local, natural
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping.incidents import Incident
 
-DAY = 86400.0
 UNITS = {"ms": 0.001, "s": 1.0, "sec": 1.0, "second": 1.0, "m": 60.0, "min": 60.0, "minute": 60.0,
-         "h": 3600.0, "hour": 3600.0, "d": DAY, "day": DAY}  # fmt: skip
+         "h": 3600.0, "hour": 3600.0, "d": DAY_S, "day": DAY_S}  # fmt: skip
 HELP = (
     "write 14:00, 2pm, yesterday 14:00, 2026-11-22 06:59, Nov 22 06:59:03, -2h (before the end), f3, i1 or "
     "10 min before f3"

@@ -25,8 +25,9 @@ from pcmklog.report.data.lines.messages import count_header_words, cut_message, 
 from pcmklog.state.sequences.late_lines import list_late_lines, map_earliest_times
 from pcmklog.store import Row, Store
 
-WINDOW_S = 5
-BEFORE_S, AFTER_S = 1, 2  # around a window, in which the copies of its messages are sought
+COPY_BLOCK_S = 5  # the length of the blocks in which copies of messages are matched
+COPY_AFTER_S = 2  # the same after a block
+COPY_BEFORE_S = 1  # before a block, in which the copies of its messages are searched for
 MAX_HELD_CHUNKS = 128
 MAX_SHAPES = 20_000  # of lines whose headers are remembered
 SHAPE_CHARACTERS = 130  # from the start of a line; every header ends before that
@@ -73,7 +74,7 @@ class _Placer:
         self._store, self._index = store, get_log_index(store)
         self._reader = TimeReader(store, scope.nodes, within_spans=True)
         self._header_words: dict[bytes, int] = {}
-        reach = WINDOW_S + AFTER_S + 1
+        reach = COPY_BLOCK_S + COPY_AFTER_S + 1
         self._chunks: dict[int, list[Row]] = defaultdict(list)
         for chunk in find_chunks(store, scope.since - reach, scope.until + reach, scope.nodes):
             self._chunks[self._index.groups[self._index.file_numbers[chunk.source]]].append(chunk)
@@ -90,7 +91,7 @@ class _Placer:
         is_open, groups = found.is_coarse & ~is_service, self._index.groups[found.file]
         for group in sort_distinct(groups[is_open]).tolist():
             rows = np.flatnonzero(is_open & (groups == group))
-            for windows in self._list_windows(group, sort_distinct(found.ts[rows] // WINDOW_S)):
+            for windows in self._list_windows(group, sort_distinct(found.ts[rows] // COPY_BLOCK_S)):
                 placed = self._place_windows(windows)
                 _, ours, theirs = np.intersect1d(
                     found.compute_ids()[rows], placed.compute_ids(), assume_unique=True, return_indices=True
@@ -102,7 +103,7 @@ class _Placer:
     def _list_windows(self, group: int, numbers: np.ndarray) -> Iterator[_Windows]:
         """Yield those windows in which lines can move, some at a time so that their chunks fit into memory."""
         since, until, sources = self._spans[group]
-        begins, ends = numbers * WINDOW_S - BEFORE_S, (numbers + 1) * WINDOW_S + AFTER_S
+        begins, ends = numbers * COPY_BLOCK_S - COPY_BEFORE_S, (numbers + 1) * COPY_BLOCK_S + COPY_AFTER_S
         firsts, stops = np.asarray(np.searchsorted(ends, since)), np.asarray(np.searchsorted(begins, until, "right"))
         is_covered: dict[int, np.ndarray] = defaultdict(lambda: np.zeros(len(numbers), bool))
         for chunk in np.flatnonzero(firsts < stops):
@@ -143,7 +144,7 @@ class _Placer:
         order = placement.order[np.argsort(window[placement.order], kind="stable")]
         turns = np.empty(len(order), np.int64)
         turns[order] = np.arange(len(order)) - np.searchsorted(window[order], window[order]) + 1
-        is_own = lines.is_coarse & (lines.ts // WINDOW_S == windows.numbers[window])
+        is_own = lines.is_coarse & (lines.ts // COPY_BLOCK_S == windows.numbers[window])
         return lines._replace(ts=placement.ts, is_coarse=placement.is_coarse, turn=turns).select(is_own)
 
     def _read_context(self, windows: _Windows) -> tuple[FoundLines, list[str]]:
@@ -176,7 +177,7 @@ class _Placer:
 
 def _number_windows(times: np.ndarray) -> np.ndarray:
     """Return two rows with the first and the last window that has each time in itself or in its margins."""
-    return np.array([(times - AFTER_S) // WINDOW_S, (times + BEFORE_S) // WINDOW_S])
+    return np.array([(times - COPY_AFTER_S) // COPY_BLOCK_S, (times + COPY_BEFORE_S) // COPY_BLOCK_S])
 
 
 def _classify_lines(chunk: Row, block: LineBlock) -> _Neighbours:

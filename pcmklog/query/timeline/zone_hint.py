@@ -10,7 +10,7 @@ from pcmklog.query.timeline.time_parser import TimeContext, format_exact_time, f
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, Zone, display_zone
 
-MARGIN_S = 600.0  # people round a time, so it may lie a little before or after the logs
+TYPED_TIME_MARGIN_S = 600.0  # people round a time, so it may lie a little before or after the logs
 NOWHERE = Zone(timezone(timedelta(minutes=1)), "")  # no real zone has this offset
 
 logger = logging.getLogger(__name__)
@@ -18,7 +18,7 @@ logger = logging.getLogger(__name__)
 
 def is_in_logs(ts: float, known: TimeContext) -> bool:
     """Return whether a time lies in the logs or close to them."""
-    return known.first - MARGIN_S <= ts <= known.last + MARGIN_S
+    return known.first - TYPED_TIME_MARGIN_S <= ts <= known.last + TYPED_TIME_MARGIN_S
 
 
 def describe_other_zone(store: Store, known: TimeContext, texts: Iterable[str | None]) -> str:

@@ -13,7 +13,7 @@ from pcmklog.incidents.causes.plans import Score
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"
-PATIENCE = 30  # seconds
+SIMULATION_TIMEOUT_S = 30  # that crm_simulate may take
 ALL = 1 << 40  # lines
 # Of what it says of a resource the last is what counts, after colocations were looked at.
 SCORE = compile_lazily(r"^\S+: (\S+) (?:allocation|promotion) score on (\S+): (\S+)$", re.MULTILINE)
@@ -31,7 +31,8 @@ def simulate_scores(store: Store, source: int | None) -> tuple[Score, ...]:
         try:
             done = subprocess.run(  # noqa: S603 - a fixed command; the file is an argument of its own
                 [program, "--show-scores", "--xml-file", str(given)],
-                capture_output=True, check=False, timeout=PATIENCE, env={**os.environ, "CIB_shadow_dir": folder},
+                capture_output=True, check=False, timeout=SIMULATION_TIMEOUT_S,
+                env={**os.environ, "CIB_shadow_dir": folder},
             )  # fmt: skip
         except OSError, subprocess.TimeoutExpired:
             return ()

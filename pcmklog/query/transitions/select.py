@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import date_incident
@@ -18,7 +19,6 @@ if TYPE_CHECKING:
 
 __all__ = ["NOTHING", "Plan", "Step", "filter_by_incident", "find_transitions", "match_transitions"]
 
-SLACK_S = 1.0  # timestamps of whole seconds
 SPAN = "select min(ts) as first, max(ts) as last from event"
 
 
@@ -70,7 +70,7 @@ def filter_by_incident(found: Sequence[Plan], incident: Incident) -> list[Plan]:
     began, ended = date_incident(incident)
     acting = [plan for plan in found if plan.actions]
     earlier = [plan for plan in acting if plan.ts < began]
-    if chosen := earlier[-1:] + [plan for plan in acting if began <= plan.ts <= ended + SLACK_S]:
+    if chosen := earlier[-1:] + [plan for plan in acting if began <= plan.ts <= ended + ROUNDING_S]:
         return chosen
     raise PcmklogError(f"Nothing was planned before or during {incident.id}: the logs of the DC may be missing.")
 

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.query.timeline import time_parser
 from pcmklog.query.why.chains import Json
 from pcmklog.state.cluster_state import ClusterState
@@ -13,7 +14,7 @@ from pcmklog.state.placement.history import Input
 from pcmklog.state.resources.places import Place, find_requested_stops
 from pcmklog.state.resources.tables import index_services
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.status.observations import SLACK_S, read_cib_status
+from pcmklog.state.status.observations import read_cib_status
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -46,7 +47,7 @@ def carry_forward(store: Store, cib: Input, placement: Placement, state: Cluster
 
 def _update_node(node: NodeState, later: NodeStatus, since: float) -> NodeState:
     """Return the state of a node after a later change.  One that is unclean stays so until it is fenced or back."""
-    is_gone = later.status == "offline" and later.since >= since - SLACK_S
+    is_gone = later.status == "offline" and later.since >= since - SAME_MOMENT_S
     is_back = later.status == "online" and later.since > since
     if is_back or (is_gone and (later.is_fenced or not node.unclean_because)):
         return replace(node, is_online=is_back, is_pending=False, is_shutting_down=False, unclean_because="")

@@ -15,7 +15,7 @@ from pcmklog.words import format_iso, natural
 MOST_MARKS = 1500  # more events than this are counted together, see `_coarseness`
 BUCKETS = 200  # of each strip of density
 ROOM = 0.5  # how much of its own length the strip around the findings has on each side
-LEAST_S = 60.0  # the length of that strip
+MIN_STRIP_S = 60.0  # the length of that strip
 MARKED = """
 create or replace temp table marked as
 select id, node, daemon, kind, ts, left(text, 200) as text from event
@@ -192,7 +192,7 @@ def _densities(store: Store, findings: Sequence[Finding]) -> list[Section]:
     strips = [(ends.first, ends.last)]
     dated = [finding for finding in findings if finding.at is not None]
     if times := [f.at or 0.0 for f in dated if f.severity in GRAVE] or [f.at or 0.0 for f in dated]:
-        room = max(LEAST_S, ROOM * (max(times) - min(times)))
+        room = max(MIN_STRIP_S, ROOM * (max(times) - min(times)))
         near = max(ends.first, min(times) - room), min(ends.last, max(times) + room)
         if 0 < near[1] - near[0] < (ends.last - ends.first) / 2:
             strips.append(near)

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import INCIDENT_MARGIN_S, SLOW_JOB_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line, Section
 from pcmklog.report.data.waits import name_wait
@@ -19,8 +20,7 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
 
 MAX_ROWS, MAX_BARS = 12, 40  # of one kind; of one row
-AROUND_S = 15.0  # of an incident without a picture
-SLOW_S, MOVED_S = 1.0, 5.0  # a unit that took so long, or came so much earlier or later, has a row
+MOVED_S = 5.0  # a unit that took so long, or came so much earlier or later, has a row
 AWAITED_SHARE = 0.25  # of an outage, from which on a wait stands out
 OWN_WAITS = ("stop", "restart")  # are part of every recovery
 KINDS = ("outage", "fencing", "transition", "operation", "unit")
@@ -54,8 +54,8 @@ def collect_durations(store: Store, report: Section, incident: Section, plans: S
     if incident["waterfall"]:
         bars += _list_units_of_sequence(store, incident["waterfall"])
     else:
-        bars += _pair_units(stream_unit_changes(store, None, since, until), min_seconds=SLOW_S)
-    if not any(bar.until - bar.since > SLOW_S for bar in bars):  # one second may be a rounding
+        bars += _pair_units(stream_unit_changes(store, None, since, until), min_seconds=SLOW_JOB_S)
+    if not any(bar.until - bar.since > SLOW_JOB_S for bar in bars):  # one second may be a rounding
         return None
     rows = _choose_rows(bars)
     places = store.places(bar.proof for row in rows for bar in row if isinstance(bar.proof, int))
@@ -79,7 +79,7 @@ def _find_range(report: Section, incident: Section) -> tuple[float, float]:
         return _to_seconds(picture["since"]), _to_seconds(picture["until"])
     began = next(row["began"] for row in report["incidents"] if row["id"] == incident["id"])
     times = [_to_seconds(at) for at in (began, incident["title"]["at"]) if at]
-    return min(times) - AROUND_S, max(times) + AROUND_S
+    return min(times) - INCIDENT_MARGIN_S, max(times) + INCIDENT_MARGIN_S
 
 
 def _select_awaited(outage: Section) -> list[Section]:
@@ -89,7 +89,7 @@ def _select_awaited(outage: Section) -> list[Section]:
     return [
         wait
         for wait in waits
-        if wait["seconds"] >= max(SLOW_S, total * AWAITED_SHARE * (2 if wait["name"] in OWN_WAITS else 1))
+        if wait["seconds"] >= max(SLOW_JOB_S, total * AWAITED_SHARE * (2 if wait["name"] in OWN_WAITS else 1))
     ]
 
 
@@ -144,7 +144,7 @@ def _make_bar(kind: str, span: OperationSpan) -> Bar:
 def _list_operations(store: Store, since: float, until: float, awaited: Sequence[Section]) -> Iterator[Bar]:
     bars = _index_operations(store)
     for bar in bars[bisect_left(bars, since, key=lambda bar: bar.until) :]:
-        is_minor = bar.label in ("probe", "notify") and bar.until - bar.since < SLOW_S
+        is_minor = bar.label in ("probe", "notify") and bar.until - bar.since < SLOW_JOB_S
         if bar.since <= until and not is_minor:
             is_failed = bar.is_failed and bar.label != "probe"  # "not running" is its usual answer
             yield bar._replace(is_failed=is_failed, is_awaited=_is_awaited(awaited, bar.name, bar.since, bar.until))
@@ -172,7 +172,7 @@ def _list_units_of_sequence(store: Store, waterfall: Section) -> Iterator[Bar]:
     for name, bar in _map_first_jobs(store, failing).items():
         other = (usual[name].since + shift, usual[name].until + shift) if name in usual else None
         is_awaited = f"{bar.label} of {name}" in broken
-        if is_awaited or bar.until - bar.since >= SLOW_S or (other and abs(bar.until - other[1]) >= MOVED_S):
+        if is_awaited or bar.until - bar.since >= SLOW_JOB_S or (other and abs(bar.until - other[1]) >= MOVED_S):
             yield bar._replace(is_awaited=is_awaited, good=other)
 
 

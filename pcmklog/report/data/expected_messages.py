@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import MEMBERSHIP_LINES_S, SAME_MOMENT_S
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.window import Window
@@ -17,9 +18,7 @@ from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, fill_placeholders, format_iso, listing, natural
 
 MAX_ENTRIES = 3  # for each message
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
-REACTION_S = 30.0  # between a node's shutdown and the messages that its peers log about it
-JOINING_S = 300.0  # in which the other nodes of a starting cluster join
+CLUSTER_FORMING_S = 300.0  # in which the other nodes of a starting cluster join
 REPEAT_S = 120.0  # in which the same message on the same node is a repetition
 FAULT_S = 60.0  # a message that is this close to a fault is never called expected
 QUIET_LEVELS = ("info", "debug", "trace")
@@ -54,16 +53,16 @@ class _History:
 
     def match_others_shut_down(self, event: Event, at: float) -> Values | None:
         """Match if another node has just left, and all nodes that are away were shut down cleanly."""
-        latest = (self._find_last_absence(node, at + SLACK_S) for node in self._absences if node != event.node)
+        latest = (self._find_last_absence(node, at + SAME_MOMENT_S) for node in self._absences if node != event.node)
         away = [own for own in latest if own and (own.rejoined or inf) > at]
-        if not all(own.is_planned for own in away) or not any(at - own.left <= REACTION_S for own in away):
+        if not all(own.is_planned for own in away) or not any(at - own.left <= MEMBERSHIP_LINES_S for own in away):
             return None
         return {"others": listing(sorted((own.node for own in away), key=natural))}
 
     def match_target_shut_down(self, event: Event, at: float) -> Values | None:
         """Match if the node that the message is about was shut down cleanly at that time."""
-        absence = self._find_last_absence(event.fields.get("target", ""), at + REACTION_S)
-        if absence and absence.is_planned and at - absence.left <= REACTION_S:
+        absence = self._find_last_absence(event.fields.get("target", ""), at + MEMBERSHIP_LINES_S)
+        if absence and absence.is_planned and at - absence.left <= MEMBERSHIP_LINES_S:
             return {"target": absence.node}
         return None
 
@@ -71,7 +70,9 @@ class _History:
         """Match if the node gained quorum soon afterwards."""
         gains = self._gains.get(event.node, [])
         place = bisect_left(gains, at)
-        return {"gained": clock(gains[place])} if place < len(gains) and gains[place] - at <= JOINING_S else None
+        return (
+            {"gained": clock(gains[place])} if place < len(gains) and gains[place] - at <= CLUSTER_FORMING_S else None
+        )
 
 
 CIRCUMSTANCES: Mapping[str, Callable[[_History, Event, float], Values | None]] = {

@@ -6,6 +6,7 @@ from datetime import datetime
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import WEEK_S
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -18,14 +19,13 @@ from pcmklog.state.host.network.bound_addresses import list_own_names
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import is_outside_tenure
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
-from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
+from pcmklog.state.questions.answers import REQUEST_AFTER_S, REQUEST_BEFORE_S, CommandRequest, LogRequest, Request
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
-WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
 SAME_RANGE_S = 60.0
 COLLECTOR_COMMANDS = {"sosreport": "collect-sosreport", "supportconfig": "collect-supportconfig"}
 
@@ -147,7 +147,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
         name for name in mute if not is_outside_tenure(store, name, min(times, default=inf), max(times, default=inf))
     ]
     if not times and (extent := find_coverage(store).find_extent()):
-        times = [max(extent[0], extent[1] - WEEK), extent[1]]
+        times = [max(extent[0], extent[1] - WEEK_S), extent[1]]
     span = _span_times(store, times)
     if missing := [name for name in mute if name not in quiet and name not in find_node_aliases(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
@@ -163,9 +163,9 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
 def _span_times(store: Store, times: Sequence[float]) -> tuple[float, float] | tuple[()]:
     """Return the period of the logs to request.  An excerpt without other times gets the week before its status."""
     if times:
-        return min(times) - LEAD_S, max(times) + TRAIL_S
+        return min(times) - REQUEST_BEFORE_S, max(times) + REQUEST_AFTER_S
     shown = [fact.at for fact in list_status_facts(store) if fact.at is not None] if is_excerpt(store) else []
-    return (max(shown) - WEEK, max(shown) + TRAIL_S) if shown else ()
+    return (max(shown) - WEEK_S, max(shown) + REQUEST_AFTER_S) if shown else ()
 
 
 def _format_day(store: Store, ts: float) -> str:
@@ -205,7 +205,7 @@ def _list_silences(store: Store, findings: Sequence[Finding]) -> Iterator[Missin
                 "cluster logs",
                 f"the logs of {one.node} from {first} {clock(one.at)} to {until}",
                 "what happened on that node in that period is known only from the other nodes' logs",
-                LogRequest((one.node,), one.at - LEAD_S, one.until + TRAIL_S),
+                LogRequest((one.node,), one.at - REQUEST_BEFORE_S, one.until + REQUEST_AFTER_S),
             )
 
 
@@ -216,7 +216,9 @@ def _spans(findings: Sequence[Finding]) -> Iterator[MissingInput]:
                 "common time",
                 f"logs of {listing(finding.nodes)} that cover the same period",
                 "without a common period, the nodes' logs cannot be compared",
-                LogRequest(finding.nodes, (finding.at or finding.until) - LEAD_S, finding.until + TRAIL_S),
+                LogRequest(
+                    finding.nodes, (finding.at or finding.until) - REQUEST_BEFORE_S, finding.until + REQUEST_AFTER_S
+                ),
             )
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import FAILBACK_S
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
@@ -29,8 +30,7 @@ from pcmklog.words import clock, format_iso, join_first, listing, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
-FAILBACK_S = 60.0
-SETTLING_S = 10.0  # after a node has rejoined, in which the cluster probes it
+PROBING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
 
 class Stops(NamedTuple):
@@ -167,7 +167,7 @@ def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork]
 def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> Interruption | None:
     """Return what was over before an incident began: the services may be back long before the node is."""
     parts = [interruption, interruption._replace(absences=())] if interruption.outages else [interruption]
-    return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + SETTLING_S)), None)
+    return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + PROBING_S)), None)
 
 
 def _describe_effects(interruption: Stop) -> Iterator[str]:

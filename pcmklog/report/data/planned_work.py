@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.causes.suspects.missteps import list_misstep_remedies
 from pcmklog.incidents.claims.concluded import is_misstep
@@ -24,8 +25,8 @@ from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.membership.missing_members import list_members_without_logs
 from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
-from pcmklog.state.procedures.model import MAINTENANCES, SETTLING_S, SLACK_S, Work, WorkStep
-from pcmklog.state.procedures.recognition import NEAR_S
+from pcmklog.state.procedures.model import MAINTENANCES, STEP_REACTION_S, Work, WorkStep
+from pcmklog.state.procedures.recognition import PROCEDURE_STEP_GAP_S
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service
@@ -97,7 +98,7 @@ def _find_owner(planned: Sequence[Work], outage: Outage, ordered: float) -> int:
 
 
 def _is_repair(work: Work, incident: Incident) -> bool:
-    if incident.began is None or work.began <= incident.began + SLACK_S:
+    if incident.began is None or work.began <= incident.began + SAME_MOMENT_S:
         return False
     is_down = incident.is_open and work.procedure.is_routine
     return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
@@ -105,12 +106,14 @@ def _is_repair(work: Work, incident: Incident) -> bool:
 
 def _find_work_before(planned: Sequence[Work], incident: Incident) -> Work | None:
     """Return the last work shortly before an incident that is more than routine."""
-    near = (work for work in reversed(planned) if incident.began is None or _is_hit(work, incident, NEAR_S))
+    near = (
+        work for work in reversed(planned) if incident.began is None or _is_hit(work, incident, PROCEDURE_STEP_GAP_S)
+    )
     return next((work for work in near if not work.procedure.is_routine), None)
 
 
-def _is_hit(work: Work, incident: Incident, after_s: float = SETTLING_S) -> bool:
-    return incident.began is not None and work.began - SLACK_S <= incident.began <= work.ended + after_s
+def _is_hit(work: Work, incident: Incident, after_s: float = STEP_REACTION_S) -> bool:
+    return incident.began is not None and work.began - SAME_MOMENT_S <= incident.began <= work.ended + after_s
 
 
 def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> WorkEntry:
@@ -203,7 +206,7 @@ def _describe_period(work: Work, ended: float) -> str:
 def _list_unobserved(store: Store, work: Work) -> list[Span]:
     """Return the periods of a piece of work in which no node with logs was a member."""
     overlaps = ((since, until) for since, until in list_unobserved_periods(store) if since < work.ended)
-    return [(since, until) for since, until in overlaps if until > work.began + SETTLING_S]
+    return [(since, until) for since, until in overlaps if until > work.began + STEP_REACTION_S]
 
 
 def _describe_unobserved(period: Span) -> str:
@@ -254,7 +257,7 @@ def _describe_maintenance(holds: Sequence[WorkStep]) -> Iterator[str]:
 
 def _is_beside_outage(store: Store, work: Work) -> bool:
     """Return whether any service was down during a piece of work or right after it, for whatever reason."""
-    down = list_down_meanwhile(list_interrupted(store), work.began, work.ended + SETTLING_S)
+    down = list_down_meanwhile(list_interrupted(store), work.began, work.ended + STEP_REACTION_S)
     return bool(down or work.select("all-stopped"))
 
 

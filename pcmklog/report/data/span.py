@@ -27,7 +27,7 @@ from pcmklog.state.resources.tables import NO_SERVICES, Outage, Service, index_s
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import NOBODY, format_iso, natural
 
-QUIET_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
+LATE_LOG_START_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
 MAX_CHANGES = 500  # the latest
 PERIOD_KINDS: dict[Occasion, PeriodKind] = {"unplanned": "outage", "planned": "planned", "other": "stop"}
 KINDS = ("service", "node", "cluster")
@@ -84,7 +84,7 @@ def _list_of_nodes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[
     store, coverage = stops.store, find_coverage(stops.store)
     for node in (row.name for row in store.table("node")):
         first, _ = coverage.find_extent(node) or (inf, inf)
-        yield _Item(("node", node), "gap", -inf, first - QUIET_S)
+        yield _Item(("node", node), "gap", -inf, first - LATE_LOG_START_S)
         yield from (_Item(("node", node), "gap", gap.began, gap.until) for gap in coverage.list_gaps(node))
     owners = {away: report.incident.id for report in reversed(reports) for away in report.incident.absences}
     asked = {away for stop in stops.planned for away in stop.absences}

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 
 from pcmklog.common.spans import merge_spans
+from pcmklog.common.windows import INCIDENT_MARGIN_S
 from pcmklog.incidents.causes.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.findings.clusters import Cluster
@@ -14,8 +15,8 @@ from pcmklog.words import format_iso
 
 MAX_PLANS, MAX_STEPS = 20, 12
 MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
-REACTION_S = 15.0  # after the end of an incident in which a plan still belongs to it
-LOOK_BACK_S, LOOK_AHEAD_S = 1800.0, 4500.0  # for a plan that was under way, and for the results of slow actions
+PLAN_LOOK_AHEAD_S = 4500.0  # after an incident, for the results of slow actions
+PLAN_LOOK_BACK_S = 1800.0  # before an incident, for a transition that was in progress
 LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "scheduler.unrunnable": 3}
 """Reasons that come after those from the input, from changes and from the scheduler's decisions."""
 
@@ -33,7 +34,7 @@ def collect_transitions(
     list_once = cache(list_plans)
     for incident, own, (began, ended) in spans:
         ranges = _list_ranges(span for _, of, span in spans if of is own)
-        since, until = max(one for one in ranges if one[0] <= began - LOOK_BACK_S)
+        since, until = max(one for one in ranges if one[0] <= began - PLAN_LOOK_BACK_S)
         plans = [one for one in list_once(own, since, until) if one.actions and one.until >= began and one.ts <= ended]
         shown = []
         for plan in _choose(plans):
@@ -51,7 +52,7 @@ def _list_ranges(spans: Iterable[tuple[float, float]]) -> list[tuple[float, floa
     >>> _list_ranges([(20000, 20010), (3000, 3010), (2000, 2010)])
     [(200.0, 7510.0), (18200.0, 24510.0)]
     """
-    return merge_spans((began - LOOK_BACK_S, ended + LOOK_AHEAD_S) for began, ended in spans)
+    return merge_spans((began - PLAN_LOOK_BACK_S, ended + PLAN_LOOK_AHEAD_S) for began, ended in spans)
 
 
 def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, float] | None:
@@ -61,7 +62,9 @@ def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, 
     began = min([incident.began, *(row.began for row in incident.outages if row.began)])
     # A warning, such as a ban after failures, may last to the end of the logs.
     ends = [one.until if one.until and one.severity in GRAVE else one.at for one in findings]
-    return began, max(filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began) + REACTION_S
+    return began, max(
+        filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began
+    ) + INCIDENT_MARGIN_S
 
 
 def _choose(plans: Sequence[Plan]) -> list[Plan]:

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.wording.outages import SHORTEST_S, format_whole
+from pcmklog.incidents.wording.outages import SHORTEST_OUTAGE_S, format_whole
 from pcmklog.model import Evidence, Section
 from pcmklog.state.resources.activities import Wait, WaitKind
-from pcmklog.state.resources.service_outages import MOMENT_S, was_cut_off
+from pcmklog.state.resources.service_outages import was_cut_off
 from pcmklog.state.resources.waits import sum_by_kind
 from pcmklog.store import Row
 from pcmklog.words import duration, format_iso
@@ -45,8 +46,8 @@ def build_wait_rows(waits: Sequence[Wait], read_line: Callable[[int], Evidence |
 def describe_parts(outage: Row, waits: Sequence[Wait]) -> str:
     """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
     totals = sum_by_kind(waits, is_coarse=outage.is_coarse)
-    totals = {kind: seconds for kind, seconds in totals.items() if seconds >= SHORTEST_S}
-    if len(totals) < 2 or sum(totals.values()) < MOMENT_S or outage.earliest is None:
+    totals = {kind: seconds for kind, seconds in totals.items() if seconds >= SHORTEST_OUTAGE_S}
+    if len(totals) < 2 or sum(totals.values()) < SAME_MOMENT_S or outage.earliest is None:
         return ""
     words: list[str] = []
     for kind, seconds in totals.items():

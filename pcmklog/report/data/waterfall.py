@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
+from pcmklog.incidents.sequences.faults import SequenceFault
 from pcmklog.incidents.sequences.needs import NeededUnit, list_needs, name_step
 from pcmklog.incidents.sequences.units import select_units
 from pcmklog.parsers.resource_names import strip_instance
@@ -30,7 +31,7 @@ from pcmklog.state.host.boots.sequence_steps import (
 from pcmklog.state.host.boots.unit_times import SequenceUnits
 from pcmklog.state.sequences.good_runs import has_faults
 from pcmklog.state.sequences.model import StepModel
-from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_sequences
 from pcmklog.store import Store
 
 CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before anything failed
@@ -130,9 +131,11 @@ def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRecord | Non
     for node, ts in ((root.node, root.at), *causes):
         if ts is None or (sequence := find_sequence(store, node, ts)) is None:
             continue
-        until = sequence.ended if sequence.kind == "shutdown" else min(sequence.ended, sequence.began + MAX_STARTUP_S)
+        until = (
+            sequence.ended if sequence.kind == "shutdown" else min(sequence.ended, sequence.began + LONGEST_STARTUP_S)
+        )
         is_faulty = sequence.outcome in BAD_OUTCOMES or has_faults(store, sequence)
-        if is_faulty and sequence.began - SLACK_S <= ts <= until + SLACK_S:
+        if is_faulty and sequence.began - ROUNDING_S <= ts <= until + ROUNDING_S:
             return sequence
     return None
 

@@ -6,6 +6,7 @@ from itertools import accumulate, pairwise
 from math import sqrt
 from typing import NamedTuple
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.report import wording
 
 IDLE_MS = 3_600_000  # without a moment
@@ -14,7 +15,6 @@ GAP, ALL_GAPS = 8.0, 30.0  # percent of the axis: of one collapsed stretch, and 
 MAX_GAPS = 40  # the longest
 MAX_TICKS, TICK_ROOM = 6, 18.0  # percent
 STEPS_S = (1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600, 43200)
-DAY_S = 86400
 
 
 class Tick(NamedTuple):

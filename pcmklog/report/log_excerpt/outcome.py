@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.findings.line_answers import NUMBER
 from pcmklog.incidents.findings.open_lines import NEEDED_UNIT, OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble
@@ -24,7 +25,6 @@ from pcmklog.store import Store
 EXPLAINED = ("harmless", "incident", "finding")
 HOST_PROGRAMS = ("kernel", "systemd", "init")
 MIN_REPEATS = 3  # from which trouble without the level of an error is a failure
-SAME_MOMENT_S = 1.0
 
 
 class Outcome(NamedTuple):
@@ -143,7 +143,7 @@ def _is_same_moment(line: ExcerptLine, other: ExcerptLine) -> bool:
     if first.ts is None or second.ts is None:
         return False
     is_related = other.verdict == "incident" or first.program == second.program
-    return is_related and first.node == second.node and abs(first.ts - second.ts) <= SAME_MOMENT_S
+    return is_related and first.node == second.node and abs(first.ts - second.ts) <= ROUNDING_S
 
 
 def _is_unknown_warning(line: ExcerptLine) -> bool:

@@ -20,15 +20,15 @@ from pcmklog.report.log_excerpt.ties import set_apart
 from pcmklog.report.narrative.keys.types import CollectionRequest, LineAccount, Paste, PasteLine, PasteOutcome
 from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.rules.known.matching import Proof
-from pcmklog.state.questions.answers import TRAIL_S
+from pcmklog.state.questions.answers import REQUEST_AFTER_S
 from pcmklog.state.status.status_facts import Stated, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso
 
-MIN_PAUSE_S = 60.0
+EXCERPT_PAUSE_S = 60.0  # a longer pause between two lines is printed
 UNFINISHED_STOP = "Pacemaker requested this stop. The input ends without a result for it."
-LEAD_S = 3600.0  # before the first line, from which logs are requested
-SAME_PERIOD_S = 31 * 86400.0  # from the key line, within which logs are requested
+EXCERPT_REQUEST_BEFORE_S = 3600.0  # before the first line, from which logs are requested
+EXCERPT_PERIOD_S = 31 * 86400.0  # from the key line, within which logs are requested
 
 
 def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | None:
@@ -115,12 +115,16 @@ def _list_relevant_times(store: Store, lines: Sequence[ExcerptLine], gravest: Ex
     centre = max(times)
     if gravest and gravest.record.ts is not None and gravest.kind != "clock.stepped":
         centre = gravest.record.ts
-    return [at for at in times if abs(at - centre) <= SAME_PERIOD_S]
+    return [at for at in times if abs(at - centre) <= EXCERPT_PERIOD_S]
 
 
 def _request_logs(store: Store, lines: Sequence[ExcerptLine], gravest: ExcerptLine | None) -> CollectionRequest | None:
     times = _list_relevant_times(store, lines, gravest)
-    step = request_all_logs(store, min(times) - LEAD_S, max(times) + TRAIL_S) if times else request_all_logs(store)
+    step = (
+        request_all_logs(store, min(times) - EXCERPT_REQUEST_BEFORE_S, max(times) + REQUEST_AFTER_S)
+        if times
+        else request_all_logs(store)
+    )
     if step is None:
         return None
     return {"text": f"To collect the logs, run the following on {step.on}:", "commands": [*step.commands]}
@@ -195,7 +199,7 @@ def _measure_pause(previous: ExcerptLine | None, line: ExcerptLine, times: Seque
     if bisect_right(times, since) < bisect_left(times, line.record.ts):  # a line from that time is somewhere else
         return 0
     pause = line.record.ts - since
-    return round(pause) if pause >= MIN_PAUSE_S else 0
+    return round(pause) if pause >= EXCERPT_PAUSE_S else 0
 
 
 def _list_open_questions(lines: Sequence[ExcerptLine], *, has_status: bool) -> Iterator[str]:

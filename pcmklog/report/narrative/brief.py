@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.causes.grades import is_symptom
 from pcmklog.incidents.causes.main_cause import has_several_harms, name_main_cause
@@ -15,7 +16,7 @@ from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import word_cause, write_cause
 from pcmklog.report.narrative.claims import list_names, word_because
-from pcmklog.report.narrative.context import SAME_TIME_S, IncidentContext, lasts_to_end
+from pcmklog.report.narrative.context import IncidentContext, lasts_to_end
 from pcmklog.report.narrative.final_state import describe_unrecovered, judge_outcome
 from pcmklog.report.narrative.impact import describe_delay, describe_returned_nodes, name_nodes_out
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
@@ -35,7 +36,6 @@ from pcmklog.rules.engine.causes import is_setting, list_ancestors, load_graph
 from pcmklog.state.resources.tables import MOVES
 from pcmklog.words import clock
 
-FAILURE_LOGGED_S = 2.0  # a failure that is logged later than this after the harm began is not called the first
 NO_FENCING = "FEN603"  # fencing is disabled, or there is no device
 NOT_RESOLVED = "The problem is not resolved"
 
@@ -102,7 +102,7 @@ def _describe_first_failure(case: IncidentContext) -> Prose:
     event, at = findings.name_event(failure), get_time_of_effect(failure)
     if _is_named_with_cause(case, failure) or has_several_harms(case.report) or not event or at is None:
         return []
-    if _find_begin_of_harm(case) < at - FAILURE_LOGGED_S:
+    if _find_begin_of_harm(case) < at - SAME_MOMENT_S:
         return say("At <time>, <event>", time=clock(at), event=event)
     return say("The first failure was at <time>, when <event>", time=clock(at), event=event)
 
@@ -113,7 +113,7 @@ def _find_earliest_failure(case: IncidentContext) -> Finding:
     failures = (one for one in case.report.findings if one in case.path or one.severity != "info")
     dated = (one for one in failures if one.at is not None and _is_moment(one))
     earliest = min(dated, key=lambda one: one.at or 0.0, default=named)
-    is_earlier = coalesce(earliest.at, inf) < coalesce(named.at, inf) - SAME_TIME_S
+    is_earlier = coalesce(earliest.at, inf) < coalesce(named.at, inf) - ROUNDING_S
     by_id = {finding.id: finding for finding in case.report.findings}
     is_ancestor = any(one is earliest for one in list_ancestors(named, by_id))
     return earliest if is_earlier or is_ancestor else named

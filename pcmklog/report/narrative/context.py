@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from math import inf
 
+from pcmklog.common.windows import ORDER_STEP_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.causes.grades import is_symptom, reports_reason
 from pcmklog.incidents.claims import AnyClaim
@@ -30,10 +31,7 @@ from pcmklog.timeline.entry import Entry
 from pcmklog.words import natural
 
 FENCING_RULES = "FEN"  # how their codes begin
-MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
-SAME_TIME_S = 1.0
-SAME_EVENT_S = 2.0  # by which two witnesses can date one event apart
-LAST_LINES_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
+LOG_ENDS_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
 UNSTAMPED_AFTER_STAMP = """
 select 1 as one from event e join event earlier on earlier.source = e.source and earlier.line < e.line
 where e.id = ? and e.digits < 0 and earlier.digits >= 0 and earlier.ts = e.ts limit 1
@@ -101,7 +99,7 @@ class IncidentContext:
             return at
         rows = (shown.folded.entry for shown in self.shown_events.entries if finding in shown.findings)
         own_rows = (entry for entry in rows if finding.node is None or entry.node in (None, finding.node))
-        return next((entry.ts for entry in own_rows if abs(entry.ts - at) <= SAME_EVENT_S), at)
+        return next((entry.ts for entry in own_rows if abs(entry.ts - at) <= SAME_MOMENT_S), at)
 
     def has_borrowed_time(self, finding: Finding) -> bool:
         """Return whether the lines of a finding in an excerpt have no timestamp, and are dated by an earlier line."""
@@ -173,10 +171,10 @@ class IncidentContext:
             causes = (one for one in self.report.findings if one.id in finding.caused_by and one.operation)
             blocked = max((one.at for one in causes if one.at and finding.code in load_graph().lasting), default=at)
             wanted = max(at, blocked)
-            near = [key for key in ids if key in times and abs(times[key] - wanted) <= SAME_TIME_S]
+            near = [key for key in ids if key in times and abs(times[key] - wanted) <= ROUNDING_S]
             if near and (finding.code not in load_graph().lasting or wanted > at):
-                proof, at = near[0], wanted + (MOMENT_AFTER_S if wanted > at else 0.0)
-            elif isinstance(proof, int) and times.get(proof, at) > at + SAME_TIME_S:
+                proof, at = near[0], wanted + (ORDER_STEP_S if wanted > at else 0.0)
+            elif isinstance(proof, int) and times.get(proof, at) > at + ROUNDING_S:
                 at = times[proof]
         return at, None if proof is None else self.report.read_line(proof)
 
@@ -223,4 +221,4 @@ def shows_final_state(store: Store) -> bool:
 def lasts_to_end(store: Store, finding: Finding) -> bool:
     """Return whether the logs end before they could show that the state of a finding is over."""
     end = find_coverage(store).find_end()
-    return end is not None and end - coalesce(finding.until, -inf) <= LAST_LINES_S
+    return end is not None and end - coalesce(finding.until, -inf) <= LOG_ENDS_S

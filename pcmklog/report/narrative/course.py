@@ -6,6 +6,7 @@ They only restate the record, so they are true whether or not the cause is known
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import SLOW_EFFECT_S
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import DatedSentence
 from pcmklog.report.narrative.outages import find_failback_target
@@ -18,8 +19,6 @@ from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
 from pcmklog.words import clock
 
-RESPONSE_S = 60.0  # an operation that comes later than this after a command or a decision is not linked to it
-
 
 def describe_failback(case: IncidentContext) -> Iterator[DatedSentence]:
     """Yield that the outage began with a move to a node that had just rejoined, and which constraint asked for it."""
@@ -27,7 +26,7 @@ def describe_failback(case: IncidentContext) -> Iterator[DatedSentence]:
     if target is None:
         return
     outage = case.main_outages[0].outage
-    decisions = list_decisions(case.store, outage.began - RESPONSE_S, outage.latest + 1)
+    decisions = list_decisions(case.store, outage.began - SLOW_EFFECT_S, outage.latest + 1)
     moves = (decision for decision in decisions if decision.reaction.resource in (outage.resource, *outage.resources))
     settings = (setting for decision in moves for setting in decision.settings)
     constraints = (setting for setting in settings if isinstance(setting, Constraint))
@@ -52,7 +51,7 @@ def describe_failed_retry(case: IncidentContext) -> Iterator[DatedSentence]:
     ]
     for cleanup in filter(_is_cleanup, case.entries):
         had_failed = any(at < cleanup.ts for at in failed_starts)
-        if had_failed and any(cleanup.ts <= at <= cleanup.ts + RESPONSE_S for at in failed_starts):
+        if had_failed and any(cleanup.ts <= at <= cleanup.ts + SLOW_EFFECT_S for at in failed_starts):
             template = "`<resource>` failed to start again after a cleanup at <time>"
             yield DatedSentence(cleanup.ts, say(template, resource=failure.resources, time=clock(cleanup.ts)))
             return
@@ -70,7 +69,7 @@ def describe_return(case: IncidentContext) -> Prose:
     target, ended = targets.pop(), max(outage.ended or inf for outage in outages)
     if not target or ended == inf:
         return []
-    since = max(ended - RESPONSE_S, *(outage.latest for outage in outages))
+    since = max(ended - SLOW_EFFECT_S, *(outage.latest for outage in outages))
     recent = (entry for entry in read_timeline(case.store) if since <= entry.ts <= ended)
     template = "`<names>` then came back on `<node>`"
     if any(entry.kind == "standby-ended" and entry.node == target for entry in recent):

@@ -5,11 +5,12 @@ from datetime import datetime
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.incidents.findings.roles import load_finding_roles
-from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, CitedEvent, is_inferred
+from pcmklog.incidents.grouping.cited_events import CitedEvent, is_inferred
 from pcmklog.incidents.grouping.concern import Concern
 from pcmklog.incidents.grouping.period import find_period, find_places
 from pcmklog.incidents.grouping.shown_events import ShownEntry
@@ -36,7 +37,7 @@ COROSYNC_START = ("software-started", "Corosync")
 STARTUP_STEPS = ("booted", "software-started", "node-joined", "node-rejoined", "quorum-gained", "dc-changed")
 STARTUP_STEPS_S = 60.0  # from the first of these steps to the last
 CHANGES_ON_NODE = ("command", "task", "package-changed")
-SAME_CHANGE_S = 60.0  # from the first node on which a change is made to the last
+CHANGE_ROLLOUT_S = 60.0  # from the first node on which a change is made to the last
 SHUT_DOWN_BUT_UNCLEAN = "The status output listed this node as unclean, although it had shut down in an orderly way"
 
 
@@ -89,10 +90,10 @@ def _mark_same_changes(rows: Sequence[IncidentRow]) -> None:
 def _continues_runs(rows: Sequence[IncidentRow], earlier: Sequence[int], place: int) -> bool:
     entry = rows[place].entries[0]
     seconds = entry.ts - rows[earlier[0]].entries[0].ts
-    if seconds > SAME_CHANGE_S or any(rows[other].line["node"] == entry.node for other in earlier):
+    if seconds > CHANGE_ROLLOUT_S or any(rows[other].line["node"] == entry.node for other in earlier):
         return False
     between = (row.line for row in rows[earlier[0] : place] if not row.line.get("is_omitted"))
-    return seconds <= SAME_ACT_S or all(line.get("subject") == "administration" for line in between)
+    return seconds <= SAME_MOMENT_S or all(line.get("subject") == "administration" for line in between)
 
 
 def _find_end_of_startup(omission: IncidentRow, rows: Sequence[IncidentRow]) -> int | None:
@@ -107,7 +108,7 @@ def _find_end_of_startup(omission: IncidentRow, rows: Sequence[IncidentRow]) -> 
         entry = row.entries[0]
         if last is None:
             is_beginning = entry.kind == "booted" or (entry.kind, entry.details.program) == COROSYNC_START
-            if is_beginning and abs(entry.ts - at) <= SAME_ACT_S:
+            if is_beginning and abs(entry.ts - at) <= SAME_MOMENT_S:
                 last = place
         elif entry.kind in STARTUP_STEPS and entry.ts - at <= STARTUP_STEPS_S:
             last = place
@@ -145,7 +146,7 @@ def _count_skipped_events(case: IncidentContext, lines: Sequence[EventLine]) -> 
         since = _parse_time(earlier.get("last") or earlier["at"])
         until = _parse_time(later["at"])
         if period and (since < period.since - 1 or until > period.until + 1):
-            between = find_places(timeline, since + SAME_ACT_S + 1, until - SAME_ACT_S - 1)
+            between = find_places(timeline, since + SAME_MOMENT_S + 1, until - SAME_MOMENT_S - 1)
             if count := sum(not timeline[place].is_routine for place in between):
                 later["left_out_before"] = count
 
@@ -216,7 +217,7 @@ def _list_omission_rows(
 
 
 def _is_same_act(event: CitedEvent, other: CitedEvent) -> bool:
-    return abs(event.at - other.at) <= SAME_ACT_S and event.node in (None, other.node)
+    return abs(event.at - other.at) <= SAME_MOMENT_S and event.node in (None, other.node)
 
 
 def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | None:
@@ -257,7 +258,7 @@ def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) ->
         return event.at, None, []
     if _is_unclean_after_shutdown(case, finding):
         return at, line, say(SHUT_DOWN_BUT_UNCLEAN)
-    has_own_sentence = is_inferred(finding) or abs(at - event.at) <= SAME_ACT_S
+    has_own_sentence = is_inferred(finding) or abs(at - event.at) <= SAME_MOMENT_S
     proof = next(proof for proof in finding.evidence if case.report.read_line(proof) == line)
     logged = None if has_own_sentence else _find_logged_time(case, proof)
     if logged is None:  # status output has one time for all its lines
@@ -294,8 +295,8 @@ def _is_logged_at_its_time(case: IncidentContext, event: CitedEvent) -> bool:
     proof = event.proofs[0]
     if isinstance(proof, int):
         logged = _find_logged_time(case, proof)
-        return logged is not None and abs(logged - event.at) <= SAME_ACT_S
-    near = read_lines(case.store, event.node, event.at - SAME_ACT_S, event.at + SAME_ACT_S)
+        return logged is not None and abs(logged - event.at) <= SAME_MOMENT_S
+    near = read_lines(case.store, event.node, event.at - SAME_MOMENT_S, event.at + SAME_MOMENT_S)
     return any(line.proof == proof for line in near)
 
 
@@ -319,4 +320,4 @@ def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
     if not isinstance(proof, int):
         return isinstance(event.subject, concluded.EffectStands) and proof.line <= 1
     logged = _find_logged_time(case, proof)
-    return logged is not None and abs(logged - event.at) > SAME_ACT_S
+    return logged is not None and abs(logged - event.at) > SAME_MOMENT_S

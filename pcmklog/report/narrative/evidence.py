@@ -5,10 +5,11 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LAST_MOMENTS_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.findings.roles import load_finding_roles
-from pcmklog.incidents.grouping.cited_events import SAME_ACT_S, cite_finding, is_inferred
+from pcmklog.incidents.grouping.cited_events import cite_finding, is_inferred
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording
@@ -22,7 +23,6 @@ from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import format_iso
 
 MAX_LINES, MAX_SUPPORTING = 6, 3
-LAST_LINE_S = 10.0  # by which a line may precede the event that it shows, such as the last one before a crash
 SAME_END = 32  # characters with which a message ends in each of the logs that have it
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 SUDDEN_ENDS = ("host-down", "host-silent")  # kinds of entries
@@ -120,7 +120,7 @@ def _list_sudden_ends(case: IncidentContext, finding: Finding) -> list[Entry]:
     if not (case.has_timeline and is_inferred(finding) and finding.at is not None) or finding.resources:
         return []
     ends = (entry for entry in case.entries if entry.kind in SUDDEN_ENDS and entry.node == finding.node)
-    return [entry for entry in ends if abs(entry.ts - finding.at) <= SAME_ACT_S][:1]
+    return [entry for entry in ends if abs(entry.ts - finding.at) <= SAME_MOMENT_S][:1]
 
 
 def _is_last_line(case: IncidentContext, end: Entry, line: Evidence) -> bool:
@@ -174,7 +174,7 @@ def _find_logged_time(case: IncidentContext, proof: Proof, node: str | None, abo
         return event.ts if event else None
     if about is None or (cited := case.report.read_line(proof)) is None:
         return None
-    near = read_lines(case.store, node, about - LAST_LINE_S, about + SAME_ACT_S)
+    near = read_lines(case.store, node, about - LAST_MOMENTS_S, about + SAME_MOMENT_S)
     # Of a line that several logs have, only one copy is read.
     copies = (
         line

@@ -4,6 +4,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
 from pcmklog.incidents.findings.roles import load_finding_roles
@@ -32,7 +33,6 @@ Clause = tuple[str, str, dict[str, str | Sequence[str]]]
 """A service or node, the template of its predicate, and the values for that template."""
 MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
-SAME_MOMENT_S = 1.0
 ANY_SETTING = "select 1 from setting limit 1"
 STILL_CONFIGURED = "The problem is not resolved. The configuration in the bundle still has this fault."
 FATES = {
@@ -241,7 +241,7 @@ def _is_seen_recovered(report: IncidentReport) -> bool:
     if recovered is None or not report.incident.recovery.fact.is_yes:
         return False
     failed_probes = (finding for finding in report.findings if finding.operation == "probe" and finding.at)
-    if any(recovered <= coalesce(probe.at, inf) + SAME_MOMENT_S for probe in failed_probes):
+    if any(recovered <= coalesce(probe.at, inf) + ROUNDING_S for probe in failed_probes):
         return False  # the service merely kept running on another node
     return all(state.is_well for state in report.state)
 

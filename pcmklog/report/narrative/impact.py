@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.observed import (
     NodeEndState,
@@ -37,7 +38,6 @@ NO_OUTAGE = "The logs show no service outage from this fault."
 NO_RESOURCES = "The cluster has no resources, so no service was affected."
 OUTAGE_UNKNOWN = "No resource operation was found in the logs, so it is not known whether any service was down."
 OUTAGE_NOT_SHOWN = "The logs do not show whether any service was down."
-TOGETHER_S = 2.0  # services that go down and come back within this time share a sentence
 MAX_SENTENCES = 3  # on outages; the table has all
 
 
@@ -139,11 +139,11 @@ def _are_simultaneous(claim: ServiceDown, other: ServiceDown) -> bool:
     first, second = claim.outage, other.outage
     if not (_is_plain(claim) and _is_plain(other)) or name_condition(claim) != name_condition(other):
         return False
-    if has_exact_begin(first) != has_exact_begin(second) or abs(first.began - second.began) > TOGETHER_S:
+    if has_exact_begin(first) != has_exact_begin(second) or abs(first.began - second.began) > SAME_MOMENT_S:
         return False
     if first.ended is None or second.ended is None:
         return first.ended == second.ended and has_exact_begin(first)
-    return abs(first.ended - second.ended) <= TOGETHER_S
+    return abs(first.ended - second.ended) <= SAME_MOMENT_S
 
 
 def _is_plain(claim: ServiceDown) -> bool:

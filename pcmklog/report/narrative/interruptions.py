@@ -10,7 +10,7 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.words import clock, times
 
-REQUEST_S = 180.0  # from a command to the interruption that it brings about
+COMMAND_TO_INTERRUPTION_S = 180.0  # from a command to the interruption that it brings about
 MAX_TIMES = 4  # of the fencing operations of one node, or of the interruptions of one link
 OF_REQUESTS = ("link-down", "fenced", "node-lost", "quorum-lost", "host-down", "host-silent")
 """The kinds of faults that an administrator can bring about on purpose."""
@@ -51,7 +51,7 @@ def _find_request(entries: Sequence[Entry], effect: Entry) -> Entry | None:
 
     An act from before the start of a service cannot have asked for the interruption of that service.
     """
-    before = [entries[place] for place in find_places(entries, effect.ts - REQUEST_S, effect.ts + 1)]
+    before = [entries[place] for place in find_places(entries, effect.ts - COMMAND_TO_INTERRUPTION_S, effect.ts + 1)]
     starts = [place for place, entry in enumerate(before) if _is_earlier_start(entry, effect)]
     before = before[max(starts, default=0) :]
     acts = [entry for entry in before if load_kinds()[entry.kind].subject == "administration" and not entry.is_routine]

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import Prose, Violation
@@ -23,7 +24,6 @@ END = "a period has an end only if the final state agrees"
 ROWS = "a count, time or duration equals that of its rows"
 QUOTATION = "a quotation occurs in the bundle"
 
-SAME_MOMENT_S = 2.0  # by which two logs can date one event apart
 FOLLOWING_LINES = 8  # over which a program can continue one message
 WORD = compile_lazily(r"[^\W_]+")
 

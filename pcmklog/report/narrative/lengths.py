@@ -2,11 +2,9 @@
 
 from collections.abc import Sequence
 
-from pcmklog.state.resources.service_outages import MOMENT_S
+from pcmklog.common.windows import DAY_S, HOUR_S, MINUTE_S, SAME_MOMENT_S
 from pcmklog.state.resources.tables import Outage
 from pcmklog.words import DAYS_FROM_S, MINUTES_FROM_S
-
-MINUTE_S, HOUR_S, DAY_S = 60, 3600, 86400
 
 
 def spell_duration(seconds: float) -> str:
@@ -51,7 +49,7 @@ def count_seconds(since: float, until: float) -> int:
 
 def has_exact_begin(outage: Outage) -> bool:
     """Return whether the logs show when a service went down, and not only a range."""
-    return outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
+    return outage.earliest is not None and outage.latest - outage.earliest <= SAME_MOMENT_S
 
 
 def measure_outage(outage: Outage) -> tuple[float, float | None]:

@@ -15,7 +15,7 @@ from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.joins import JOINS
 from pcmklog.timeline.selection import fold_repeats, select_period
 
-EPISODE_GAP_S = 120.0  # a longer pause separates two pieces of work
+WORK_GAP_S = 120.0  # a longer pause separates two pieces of work
 
 
 def list_other_events(
@@ -58,7 +58,7 @@ def _select_fencing_episodes(store: Store, entries: Sequence[Entry], reports: Se
 def _walk(entries: Sequence[Entry], start: int, step: int, covered: Container[int]) -> Iterator[int]:
     """Yield the places before or after an entry, up to a long pause or the period of an incident."""
     for place in range(start + step, len(entries) if step > 0 else -1, step):
-        if place in covered or abs(entries[place].ts - entries[place - step].ts) > EPISODE_GAP_S:
+        if place in covered or abs(entries[place].ts - entries[place - step].ts) > WORK_GAP_S:
             return
         yield place
 

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import FAILBACK_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
@@ -31,7 +32,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
-from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before, was_asked_for
+from pcmklog.state.resources.outage_reasons import find_return_before, was_asked_for
 from pcmklog.state.resources.service_outages import REACTION_S, merge_outages, name_outage
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.state.resources.waits import is_stop_unfinished
@@ -127,7 +128,7 @@ def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
 def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
     """Return the command or change that triggered the incident, if it came just before an outage."""
     acts = (claim for claim in case.report.trigger if isinstance(claim, CommandRun | ConfigurationChanged))
-    before = (claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S)
+    before = (claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= FAILBACK_S)
     return next((claim for claim in before if not has_fault_between(case, claim.at or 0.0, row.began)), None)
 
 
@@ -161,7 +162,7 @@ def list_failures(case: IncidentContext, claims: Sequence[ServiceDown]) -> list[
     failed = [finding for finding in case.report.findings if finding.operation and finding.severity != "info"]
     during = [one for one in failed if one.at and one.at <= until and since <= max(one.at, coalesce(one.until, -inf))]
     own = [finding for finding in during if names.intersection(map(strip_instance, finding.resources))]
-    near = [finding for finding in during if abs(coalesce(finding.at, inf) - row.began) <= JOIN_S]
+    near = [finding for finding in during if abs(coalesce(finding.at, inf) - row.began) <= FAILBACK_S]
     return sorted(own or (near if row.reason == "failure" and row.cause != "node lost" else ()), key=_get_time)
 
 
@@ -172,7 +173,7 @@ def _get_time(finding: Finding) -> float:
 def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
     """Return why Pacemaker stopped a service that had not failed, if the incident shows that."""
     for loss in case.select_findings(load_graph().quorum_losses):
-        is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= JOIN_S
+        is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= FAILBACK_S
         if is_near and row.source in (loss.node, *loss.nodes) and loss.variant != "policy-ignore":
             return say("Pacemaker stopped the service because `<node>` had lost quorum", node=row.source)
     if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:

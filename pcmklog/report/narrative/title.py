@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.causes.first_failure import is_restated
@@ -18,7 +19,7 @@ from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing
 from pcmklog.report.narrative.claims import list_names, word_because
-from pcmklog.report.narrative.context import FENCING_RULES, SAME_EVENT_S, IncidentContext
+from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition, name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
@@ -30,7 +31,7 @@ from pcmklog.state.resources.tables import MOVES, Outage
 from pcmklog.words import NOBODY, full_stop, name_this_node, times
 
 MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
-BRIEF_S = 5.0  # a shorter outage matters less than the fencing operation that it accompanies
+MINOR_OUTAGE_S = 5.0  # a shorter outage matters less than the fencing operation that it accompanies
 
 
 class TitlePart(NamedTuple):
@@ -127,7 +128,7 @@ def _choose_conjunction(case: IncidentContext, failure: Finding) -> str:
     if not is_symptom(failure) or failure.code in load_graph().failed_operations:
         return "because"
     rows, at = [claim.outage for claim in case.main_outages], coalesce(case.date_finding(failure), -inf)
-    is_during = rows and all(row.ended and row.latest + SAME_EVENT_S < at <= row.ended for row in rows)
+    is_during = rows and all(row.ended and row.latest + SAME_MOMENT_S < at <= row.ended for row in rows)
     return "when" if is_during else "after"
 
 
@@ -211,7 +212,7 @@ def _add_fencing(case: IncidentContext, outage: Prose) -> TitlePart:
     """Return the fencing operation, the outage or both, whichever matters more."""
     fencing = _name_fencing(case)
     rows = [claim.outage for claim in case.main_outages]
-    is_brief = all(row.ended and (measure_outage(row)[1] or 0.0) < BRIEF_S for row in rows)
+    is_brief = all(row.ended and (measure_outage(row)[1] or 0.0) < MINOR_OUTAGE_S for row in rows)
     had_to_move = case.report.root.code in load_graph().of_stops and all(row.ended for row in rows)
     if not outage or is_brief or had_to_move:
         return TitlePart(fencing, (*case.fencings,))

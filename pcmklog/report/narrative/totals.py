@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.database.rows import group_rows
 from pcmklog.report.data.downtime import (
     Occasion,
@@ -21,7 +22,6 @@ from pcmklog.words import format_iso, times
 
 MAX_SERVICES = 4  # that get a sentence with their total
 MAX_ROWS = 40  # more interruptions are folded, and get a table of their own
-TOGETHER_S = 10.0  # services that go down within this time for the same reason share a row
 OCCASIONS: Mapping[Occasion, str] = {"planned": "During planned work", "other": "In other orderly stops"}
 
 
@@ -125,4 +125,4 @@ def list_interruption_rows(stops: Sequence[Stops]) -> list[InterruptionRow]:
 
 
 def _are_together(first: ServiceOutage, later: ServiceOutage) -> bool:
-    return first.occasion == later.occasion and later.outage.began - first.outage.began <= TOGETHER_S
+    return first.occasion == later.occasion and later.outage.began - first.outage.began <= GROUP_STOP_S

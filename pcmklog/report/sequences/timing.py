@@ -4,17 +4,15 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from pcmklog.common.windows import CLOCK_NOISE_S, ROUNDING_S
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault
 from pcmklog.state.sequences.model import StepModel, load_stack_model
-from pcmklog.state.sequences.record import SLACK_S
 from pcmklog.words import format_node
 
 WHOLE_SECOND = ".000Z"
 
-SKEWED = 0.05
-"""Seconds between the node's clock and the cluster's from which both are shown."""
 
 SHORTEST_WAIT_S = 0.1
 
@@ -133,7 +131,7 @@ def add_faults(sequence: Row, faults: Sequence[StepFault]) -> dict[str, Any]:
         if not (fault["result"] and (at := fault["at"])):
             continue
         logged = next((step for step in steps if step["step"] == fault["step"]), None)
-        if logged and not (fault["first"] and (wording.measure_seconds(at, logged["at"]) or 0) > SLACK_S):
+        if logged and not (fault["first"] and (wording.measure_seconds(at, logged["at"]) or 0) > ROUNDING_S):
             continue
         steps = [step for step in steps if step is not logged]  # a daemon that waits logs its start afterwards
         if at.endswith(WHOLE_SECOND):
@@ -268,4 +266,4 @@ def _lacking(row: Row) -> TimedStep:
 def _skewed(row: Row) -> bool:
     ahead = wording.measure_seconds(row.get("logged_at"), row.get("at")) or 0
     is_same_second = row.get("digits") == 0 and 0 <= ahead < 1
-    return abs(ahead) > SKEWED and not is_same_second
+    return abs(ahead) > CLOCK_NOISE_S and not is_same_second

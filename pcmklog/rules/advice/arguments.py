@@ -13,6 +13,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import CONTEXT_AFTER_S, CONTEXT_BEFORE_S
 from pcmklog.ingest.time.assumptions import format_command_date
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event, Finding
@@ -34,8 +35,6 @@ INSTANCE = compile_lazily(r":\d+$")
 GUEST = compile_lazily(r"(?:vm|ct):(\d+)")
 LOGGED_PATH = compile_lazily(r"(?<![\w/.:-])/[\w.-]+/[\w./@+-]+")
 SHARED_MEMORY = "/dev/shm"  # noqa: S108 - only named in advice
-LOG_BEFORE_S, LOG_AFTER_S = 300, 120
-"""How much of a log is asked for around a finding."""
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")  # syslog's, in any locale
 MOUNTED = """
 select d.value from setting i join setting d
@@ -269,7 +268,7 @@ def _find_script(known: Arguments) -> Iterator[str]:
 
 def _find_syslog_times(known: Arguments) -> Iterable[str]:
     """Return how the lines of syslog around the finding begin: `Nov 22 06:5|Nov 22 07:0`."""
-    moments = filter(None, map(known.node_time, (-LOG_BEFORE_S, LOG_AFTER_S)))
+    moments = filter(None, map(known.node_time, (-CONTEXT_BEFORE_S, CONTEXT_AFTER_S)))
     return ["|".join(dict.fromkeys(f"{MONTHS[at.month - 1]} {at.day:2} {at:%H:%M}"[:-1] for at in moments))]
 
 
@@ -322,8 +321,8 @@ TYPES: Mapping[str, ArgumentType] = {
     "script": ArgumentType(rf"{NAME}(?: {NAME})*", _find_script),
     "guest": ArgumentType(GUEST.pattern, Arguments.resources),
     "vmid": ArgumentType(r"\d+", lambda known: [(known.get("guest") or "").partition(":")[2]]),
-    "from": ArgumentType(TIME, lambda known: known.format_time(-LOG_BEFORE_S)),
-    "until": ArgumentType(TIME, lambda known: known.format_time(LOG_AFTER_S)),
+    "from": ArgumentType(TIME, lambda known: known.format_time(-CONTEXT_BEFORE_S)),
+    "until": ArgumentType(TIME, lambda known: known.format_time(CONTEXT_AFTER_S)),
     "time": ArgumentType(r"\w{3} [\w :|]+", _find_syslog_times),
     "sed script": ArgumentType(r"\d*s\|[^|'`]+\|[^|'`]+\|g?", is_quoted=True),
     "word": ArgumentType(r'[\w ./:=,;@%#"-]+', is_quoted=True),

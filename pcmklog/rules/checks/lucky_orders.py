@@ -10,6 +10,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
@@ -18,7 +19,7 @@ from pcmklog.rules.checks.orders import list_named_things
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.checks.start_programs import find_start_programs
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
-from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
@@ -28,7 +29,7 @@ from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 
-CLOSE_S = 5.0  # a lead that the next boot may not have
+NARROW_LEAD_S = 5.0  # a lead that the next boot may not have
 LATE_LINK_S = 30.0  # a link that comes up later has nothing to do with the boot
 LOOPBACK = r"(?:localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)"
 LOCAL_HOST = compile_lazily(rf"{LOOPBACK}$")
@@ -97,7 +98,10 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
     shutdown = next(filter(None, stops), None)
     managed = {unit for own in units.values() for unit in own}
     others = [one for one in changes if one.unit not in managed and not one.is_controlled]
-    spans = (boot.began, boot.ended) if boot else None, (shutdown.began - SLACK_S, shutdown.until) if shutdown else None
+    spans = (
+        (boot.began, boot.ended) if boot else None,
+        (shutdown.began - SAME_MOMENT_S, shutdown.until) if shutdown else None,
+    )
     races = {name: _find_race_of(name, others, pacemaker, spans) for name in {name for _, _, name in ties}}
     for resource, parameter, name in ties:
         if (race := races[name]) and not _is_settled(store, race.step, name):
@@ -161,7 +165,11 @@ def _runs_program(change: UnitChange, program: str) -> bool:
 
 
 def find_race(
-    own: Sequence[UnitChange], pacemaker: Sequence[UnitChange], boot: Span, shutdown: Span, close_s: float = CLOSE_S
+    own: Sequence[UnitChange],
+    pacemaker: Sequence[UnitChange],
+    boot: Span,
+    shutdown: Span,
+    close_s: float = NARROW_LEAD_S,
 ) -> Race | None:
     """Return what shows that a unit is not ordered before Pacemaker, in a boot or in a shutdown.
 

@@ -3,12 +3,12 @@
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
+from pcmklog.common.windows import QUIET_MARGIN_S
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store
 
 STARTS = 2  # one may be chance
-QUIET_S = 10.0  # before and after a start
 
 
 def find_start_programs(store: Store, changes: Sequence[UnitChange], units: Collection[str]) -> set[str]:
@@ -28,6 +28,6 @@ def _list_starts(changes: Sequence[UnitChange], units: Collection[str]) -> Itera
 
 
 def _list_programs(store: Store, node: str, began: float, ended: float) -> set[str]:
-    lines = read_lines(store, node, began - QUIET_S, ended + QUIET_S)
+    lines = read_lines(store, node, began - QUIET_MARGIN_S, ended + QUIET_MARGIN_S)
     outside = {one.program for one in lines if not began <= one.ts <= ended}
     return {one.program for one in lines if one.program} - outside

@@ -14,10 +14,10 @@ from pcmklog.state.host.collected.outputs import find_outputs
 from pcmklog.state.storage import listings
 from pcmklog.state.storage.absences import list_carriers, map_manual_targets
 from pcmklog.state.storage.changes import list_storage_changes
-from pcmklog.state.storage.gaps import FROM_HOST, LATE_S, SAME_LOGIN_S
+from pcmklog.state.storage.gaps import FROM_HOST, LATE_DEVICE_S, SAME_LOGIN_S
 from pcmklog.state.storage.holders import list_standing_holders
 from pcmklog.state.storage.logins import find_shared_disk, find_unwaiting_unit, is_disk_awaited
-from pcmklog.state.storage.providers import SETTLE_S, select_provider
+from pcmklog.state.storage.providers import DEVICE_SETTLING_S, select_provider
 from pcmklog.state.storage.stacks import Stack, collect_map_names, list_stacks
 
 HOLDERS = {"loop": "loop device", "swap": "swap area", "export": "NFS export", "mount": "mount"}
@@ -72,15 +72,16 @@ def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
     arrivals = [change for change in list_storage_changes(store, node) if change.has_come]
     for login in [change for change in arrivals if change.layer == "session"][-2:]:
         job = select_provider(
-            read_unit_jobs(store, Phase("boot", node, login.ts - LATE_S, login.ts + LATE_S)), login.ts
+            read_unit_jobs(store, Phase("boot", node, login.ts - LATE_DEVICE_S, login.ts + LATE_DEVICE_S)), login.ts
         )
         near = {
             (one.layer, one.name)
             for one in arrivals
-            if -SETTLE_S <= one.ts - login.ts <= SAME_LOGIN_S and one.layer in FROM_HOST
+            if -DEVICE_SETTLING_S <= one.ts - login.ts <= SAME_LOGIN_S and one.layer in FROM_HOST
         }
         stack = next(
-            (stack for stack in list_stacks(store, setup.cib, node, login.ts + LATE_S) if stack.parts & near), None
+            (stack for stack in list_stacks(store, setup.cib, node, login.ts + LATE_DEVICE_S) if stack.parts & near),
+            None,
         )
         if stack and (unit := find_unwaiting_unit(store, node, login.ts)) and not is_disk_awaited(store, node, unit):
             text = (

@@ -2,12 +2,12 @@
 
 from math import ceil
 
+from pcmklog.common.windows import SYSTEMD_START_TIMEOUT_S
 from pcmklog.parsers.options import get_option
 from pcmklog.rules.checks.setup import Number, Setup, Trap, Traps, UndecidedError, join_proofs, locate_row, parse_span
 from pcmklog.state.config.properties import is_off, is_on
 
 MARGIN = 1.2
-START_TIMEOUT_S = 90  # systemd's DefaultTimeoutStartSec; sbd.service sets none
 
 
 def check_consensus(setup: Setup) -> Traps:
@@ -106,7 +106,7 @@ def check_sbd_start_timeout(setup: Setup) -> Traps:
         return None
     delay = max(delays)
     needed = int(MARGIN * delay.value)
-    if needed <= START_TIMEOUT_S:
+    if needed <= SYSTEMD_START_TIMEOUT_S:
         return []
     written = setup.search_sbd_output(r"\s*Timeout(?:Start)?U?Sec=(.+)")
     if not written:

@@ -25,7 +25,7 @@ from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import duration
 
-LEAST = 1.0
+MIN_REPORTED_OFFSET_S = 1.0  # a smaller offset does not change the order of lines with whole seconds
 ANCHORS = """
 select e.id from event e
 where e.kind in ('totem.membership_formed', 'plugin.membership_stable') and e.node in (?, ?) and e.fields->>'ring' in (
@@ -42,7 +42,7 @@ def clock_offset(store: Store) -> Iterator[Finding]:
     """Report nodes whose clock was offset, as shown by the times at which they logged the same memberships."""
     stepped = {row.node for row in store.table("clock_step")}
     for row in sort_rows(store.table("clock"), "node"):
-        if abs(row.offset_s) <= LEAST or row.reference in (None, row.node) or row.node in stepped:
+        if abs(row.offset_s) <= MIN_REPORTED_OFFSET_S or row.reference in (None, row.node) or row.node in stepped:
             continue
         proof = [e.id for e in store.rows(ANCHORS, row.node, row.reference, row.node, row.reference)]
         way = "ahead of" if row.offset_s > 0 else "behind"

@@ -19,6 +19,7 @@ releases, timeouts may expire at once or far too late.
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -27,11 +28,10 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 TIME_SERVICES = ("chrony", "ntp", "systemd-timesync")
-LEAST = 2.0
+MIN_BACKWARD_JUMP_S = 2.0  # timestamps that go back by less may be lines that were written late
 SECONDS = 1.0
-ROUND = 30.0  # seconds that a round of Proxmox VE's HA daemons may take by itself
-QUEUED_S = 60.0  # for which an entry may wait for a busy journald
-DAY = 86400.0
+PROXMOX_LOOP_S = 30.0  # that a round of Proxmox VE's HA daemons may take by itself
+JOURNAL_QUEUE_S = 60.0  # for which an entry may wait for a busy journald
 ORDERLY = 3  # times that a log may go back; what does so more often is not in the order of time
 STEPS = Query(
     requires="clock_step",
@@ -105,7 +105,9 @@ def clock_jump(store: Store) -> Iterator[Finding]:
 def _own(store: Store, told: set[str]) -> Iterator[Finding]:
     """Stamps of a node that go back by the same amount in two of its files."""
     falls: dict[str, list[Row]] = {}
-    found = [row for row in store.rows(BACK, LEAST, LEAST) if not _is_late_entry(store, row)]
+    found = [
+        row for row in store.rows(BACK, MIN_BACKWARD_JUMP_S, MIN_BACKWARD_JUMP_S) if not _is_late_entry(store, row)
+    ]
     often = Counter(row.source for row in found)
     pasted = is_excerpt(store) and len(store.rows(FILES)) == 1  # pieces of a log in any order, with gaps between them
     for row in found:
@@ -144,7 +146,7 @@ def _own(store: Store, told: set[str]) -> Iterator[Finding]:
 
 def _is_late_entry(store: Store, fall: Row) -> bool:
     """Return whether the time in a journal goes back only because an entry had waited in a queue."""
-    if not store.is_binary_journal(fall.source) or fall.before - fall.logged > QUEUED_S:
+    if not store.is_binary_journal(fall.source) or fall.before - fall.logged > JOURNAL_QUEUE_S:
         return False
     return store.one(SAME_PROCESS, fall.source, fall.line, fall.logged, fall.before) is None
 
@@ -159,7 +161,7 @@ def _felt(store: Store, step: Event, seconds: float) -> Iterator[int]:
     """Lines right behind the step in which a daemon says that its round took as long: it ran, and did not pause."""
     for late in store.events("ha.loop_slow", node=step.node):
         took = _seconds(late)
-        if took and 0 <= (late.ts or 0.0) - (step.ts or 0.0) <= ROUND and abs(took - seconds) <= seconds / 10:
+        if took and 0 <= (late.ts or 0.0) - (step.ts or 0.0) <= PROXMOX_LOOP_S and abs(took - seconds) <= seconds / 10:
             yield late.id
 
 
@@ -191,5 +193,5 @@ def _seconds(event: Event) -> float | None:
 
 def _by(seconds: float) -> str:
     """Direction and size of a step: `back by 12 s`, `forward by 61 days`."""
-    size = f"{abs(seconds) / DAY:.0f} days" if abs(seconds) >= 4 * DAY else duration(abs(seconds))
+    size = f"{abs(seconds) / DAY_S:.0f} days" if abs(seconds) >= 4 * DAY_S else duration(abs(seconds))
     return f"{'forward' if seconds > 0 else 'back'} by {size}"

@@ -33,14 +33,14 @@ group by all having max(a.ahead_s) - min(a.ahead_s) >= ?
 order by c.node
 """,
 )
-LEAST = 0.5  # seconds; what a clock gains in days on its own is no fault
+MIN_REPORTED_DRIFT_S = 0.5  # what a clock gains in days on its own is no fault
 PPM = 1e6
 
 
 @rule("CLK904", "clock-drift", "warning", reads=("totem.membership_formed", "plugin.membership_stable"))
 def clock_drift(store: Store) -> Iterator[Finding]:
     """Report nodes whose clock steadily gained or lost time against another node's."""
-    for row in store.rows(DRIFTS, LEAST):
+    for row in store.rows(DRIFTS, MIN_REPORTED_DRIFT_S):
         rate = row.drift_ppm / PPM * 1000
         yield Finding(
             row.node,

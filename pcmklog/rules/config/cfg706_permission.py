@@ -24,6 +24,7 @@ daemons run as hacluster, not as root.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import EPISODE_GAP_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
@@ -58,9 +59,7 @@ WORDS = (
     "context and rights",
     "directory not present",
 )
-REFUSAL_S = 5.0  # within which a daemon reports that it was refused
 FIRST_USER_ID = 1000  # packages create their accounts below it
-EPISODE = 300.0  # seconds
 
 
 @rule(
@@ -89,7 +88,7 @@ def permission(store: Store) -> Iterator[Finding]:
         if event.id in excused or not _denied(event):
             continue
         group = last.get(event.node)
-        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE:
+        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE_GAP_S:
             group = last[event.node] = []
             groups.append(group)
         group.append(event)
@@ -127,9 +126,9 @@ def _list_bystanders(store: Store) -> list[Event]:
     accounts, harmed = set(), set()
     for event in denials:
         account, at = (event.node, event.fields["uid"]), event.ts
-        if at is None or event.node is None or failures.first(event.node, at - REFUSAL_S, at + REFUSAL_S):
+        if at is None or event.node is None or failures.first(event.node, at - SAME_RESULT_S, at + SAME_RESULT_S):
             harmed.add(account)
-        elif int(event.fields["uid"]) >= FIRST_USER_ID or work.first(event.node, at, at + EPISODE):
+        elif int(event.fields["uid"]) >= FIRST_USER_ID or work.first(event.node, at, at + EPISODE_GAP_S):
             accounts.add(account)
     accounts -= harmed
     return [one for one in denials if (one.node, one.fields["uid"]) in accounts]

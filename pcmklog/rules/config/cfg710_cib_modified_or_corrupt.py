@@ -28,6 +28,7 @@ from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -66,7 +67,6 @@ where e.kind = 'cib.emptied' and w.ts < e.ts - 1
 order by e.node, e.ts, e.id
 """,
 )
-EPISODE = 60.0  # seconds: what one start of the CIB daemon says
 SETUP_LOG = compile_lazily(r"(?:ha-cluster-bootstrap|crmsh)\.log")
 # A join runs `init csync2_remote NODE` on the node that it joins.
 SETUP = compile_lazily(r"\bcrm cluster (?:init csync2_remote (?P<joining>\S+)|(?:init|join)\b(?! \w+_remote))")
@@ -88,7 +88,9 @@ def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
     rows = sorted(
         (*store.rows(DAMAGED), *store.rows(VANISHED)), key=lambda row: (row.node or "", row.ts or 0.0, row.id)
     )
-    groups = split_runs(rows, lambda last, row: last.node == row.node and (row.ts or 0.0) - (last.ts or 0.0) <= EPISODE)
+    groups = split_runs(
+        rows, lambda last, row: last.node == row.node and (row.ts or 0.0) - (last.ts or 0.0) <= BURST_GAP_S
+    )
     for group in groups:
         first, until = min(group, key=_strength), group[-1].ts
         found = Finding(
@@ -109,7 +111,7 @@ def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
 
 def _is_renamed(store: Store, emptied: Row) -> bool:
     return any(
-        rename.new == emptied.node and abs(emptied.ts - rename.at) <= EPISODE for rename in list_node_renames(store)
+        rename.new == emptied.node and abs(emptied.ts - rename.at) <= BURST_GAP_S for rename in list_node_renames(store)
     )
 
 

@@ -17,6 +17,7 @@ report of the incident names the setting and its old value where more ties it to
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import ROUNDING_S, SLOW_EFFECT_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS
@@ -25,8 +26,6 @@ from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
-SOON = 60.0  # seconds
-SLACK = 1.0
 # Attributes that say whether and where a resource runs, and nothing of how.
 PLACEMENT = frozenset(
     ["target-role", "is-managed", "maintenance", "priority", "resource-stickiness", "migration-threshold",
@@ -50,7 +49,11 @@ def resource_changed_then_failed(store: Store) -> Iterator[Finding]:
     for change in by_hand:
         for rsc, edits in _edited(change).items():
             failure = failed.get(rsc)
-            if failure and -SLACK <= _time(failure) - change.ts <= SOON and store.rows(STARTED, change.ts, rsc):
+            if (
+                failure
+                and -ROUNDING_S <= _time(failure) - change.ts <= SLOW_EFFECT_S
+                and store.rows(STARTED, change.ts, rsc)
+            ):
                 yield _finding(change, failure, edits)
 
 

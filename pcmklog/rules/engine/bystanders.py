@@ -7,18 +7,17 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import DAY_S, LEAD_UP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers import daemons
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.rules.engine.causes import Bystander, is_fault, is_known_fault, load_graph
 from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
-BEFORE_S = 120.0  # memory is short for a while before the kernel kills a process
-DUMP_S = 900.0  # from a crash until its dump is saved
+DUMP_SAVED_S = 900.0  # from a crash until its dump is saved
 PARENTS = ("messaging", "mcp", "controller", "heartbeat", "remote", "cluster_fs")
 UNNOTICED = "No fault of the cluster is logged around that time."
 ROUTINE = "It did so on other days too, without a fault of the cluster."
@@ -57,7 +56,7 @@ def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: RunIndex, 
     """Return whether the node has logs of the cluster, and nothing ties the finding to it."""
     if finding.at is None or finding.node not in lives.nodes:
         return False
-    since = finding.at - (DUMP_S if finding.variant in load_graph().of_any_age else BEFORE_S)
+    since = finding.at - (DUMP_SAVED_S if finding.variant in load_graph().of_any_age else LEAD_UP_S)
     end = finding.until or finding.at
     was_running = any(lives.list_running(finding.node, since, end))
     if was_running and kind.quiet_s and not find_coverage(store).covers(end, kind.quiet_s, finding.node):

@@ -5,6 +5,7 @@ Collectors take every dump that is on a node, however old, and its lines count s
 
 from dataclasses import replace
 
+from pcmklog.common.windows import LONGEST_REBOOT_S
 from pcmklog.model import Finding, Line
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.store import Store
@@ -12,8 +13,7 @@ from pcmklog.words import clock, day
 
 VARIANT = "crash-dump"
 LOGS_BEGIN = "select min(ts) as ts from event"
-REBOOT_S = 3600.0  # logs may begin with the boot that followed the crash
-OLD_S = 30 * 86400.0
+OLD_DUMP_S = 30 * 86400.0  # a dump that is so much older than the bundle belongs to an earlier crash
 
 
 def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
@@ -35,9 +35,9 @@ def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
         severity = "warning" if begin is not None and severity != "info" else severity
     else:
         origin = f"a crash dump of {day(saved)} {clock(saved)}"
-        if begin is not None and saved < begin - REBOOT_S:
+        if begin is not None and saved < begin - LONGEST_REBOOT_S:
             origin, severity = f"{origin}, before these logs begin", "info"
-        elif begin is None and any(row.ts and saved < row.ts - OLD_S for row in store.table("snapshot")):
+        elif begin is None and any(row.ts and saved < row.ts - OLD_DUMP_S for row in store.table("snapshot")):
             origin, severity = f"{origin}, long before the status was taken", "info"
     title = f"{finding.title} This is from {origin}."
     return replace(finding, title=title, at=saved, severity=severity, variant=VARIANT)

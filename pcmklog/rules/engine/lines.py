@@ -15,13 +15,14 @@ from enum import Enum, auto
 from itertools import chain
 from typing import NamedTuple
 
+from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED
+from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED
 from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import add_recovery
@@ -30,7 +31,6 @@ from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, shorten_at_word, times
 
-EPISODE_GAP_S = 300.0  # between lines of one fault, and between a line and a finding that reports the same
 BURST_WINDOW_S = 60.0
 MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen
 MAX_QUOTED_CHARS = 160
@@ -144,7 +144,7 @@ def _largest_burst(episode: Sequence[_Line]) -> int:
 def _is_routine(store: Store, entry: LineEntry, episode: Sequence[_Line]) -> bool:
     """Return whether a healthy node logs the same: briefly and for information, or in a context of `info_near`."""
     lasted = (episode[-1].event.ts or 0.0) - (episode[0].event.ts or 0.0)
-    is_brief = entry.transient and lasted <= CONTEXT_WINDOW_S
+    is_brief = entry.transient and lasted <= LEAD_UP_S
     return all(
         (is_brief and event.level == "info") or any(context.surrounds(store, event) for context in entry.info_near)
         for event, _, _ in episode

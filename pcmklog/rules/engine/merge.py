@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ZONE_STEP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import GRAVE, Event, Finding, Line
@@ -14,9 +15,8 @@ from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.store import Store
 
-ZONE_STEP_S = 900.0  # time zones differ by quarters of an hour
-SAME_MOMENT_S = 5.0
-SHORT_S = 3600.0  # findings that last longer are not indexed by time
+SAME_FINDING_IN_ZONE_S = 5.0  # by which two findings of one fault differ, apart from a time zone
+MAX_INDEXED_FINDING_S = 3600.0  # findings that last longer are not indexed by time
 REPEAT_BEFORE_S, REPEAT_AFTER_S = 5.0, 30.0  # around the beginning of a finding
 MAX_EVIDENCE = 5  # reports show few lines, and repeated errors must not take the place of better ones
 GUEST = compile_lazily(r"^(?:(?:vm|ct):|guest )(?=\d+$)")
@@ -40,7 +40,7 @@ class AcceptedFindings:
         self.candidates.append(candidate)
         self.evidence.update(candidate.finding.evidence)
         at, until = candidate.finding.at, candidate.finding.until
-        if at is None or (until or at) - at > SHORT_S:
+        if at is None or (until or at) - at > MAX_INDEXED_FINDING_S:
             self._long_or_undated.append(candidate)
         else:
             insort(self._short, candidate, key=_begin)
@@ -64,7 +64,7 @@ class AcceptedFindings:
         at, rule = candidate.finding.at, candidate.merge
         if at is None or rule.any_zone or rule.once:
             return self.candidates
-        first = bisect_left(self._short, at - rule.after_s - SHORT_S, key=_begin)
+        first = bisect_left(self._short, at - rule.after_s - MAX_INDEXED_FINDING_S, key=_begin)
         return [*self._short[first : bisect_right(self._short, at + rule.before_s, key=_begin)], *self._long_or_undated]
 
 
@@ -107,7 +107,10 @@ def _overlaps(other: Finding, candidate: Candidate) -> bool:
         return True
     if rule.once and (other.code, other.severity) == (candidate.finding.code, "info"):
         return True
-    if rule.any_zone and abs((other.at - at + ZONE_STEP_S / 2) % ZONE_STEP_S - ZONE_STEP_S / 2) <= SAME_MOMENT_S:
+    if (
+        rule.any_zone
+        and abs((other.at - at + ZONE_STEP_S / 2) % ZONE_STEP_S - ZONE_STEP_S / 2) <= SAME_FINDING_IN_ZONE_S
+    ):
         return True
     return other.at - rule.before_s <= at <= (other.until or other.at) + rule.after_s
 

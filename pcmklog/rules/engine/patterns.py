@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import may_match
+from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.model import Event
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.strict_toml import Section, read_section
@@ -17,7 +18,6 @@ ERROR_LEVELS = ("emerg", "alert", "crit", "error")
 LEVELS = (*ERROR_LEVELS, "warning", "notice", "info", "debug", "trace")
 UNRECOGNISED = "log.unexplained"
 """The kind of a warning or error that matches no message of the catalogue."""
-CONTEXT_WINDOW_S = 120.0
 SAME = "{same}"
 """Stands in a context for a name that is taken from the event in question."""
 
@@ -56,7 +56,7 @@ class Context(NamedTuple):
     name: str
     lines: Mapping[str, str]
     side: Literal["before", "after", "near"] = "near"
-    within_s: float = CONTEXT_WINDOW_S
+    within_s: float = LEAD_UP_S
     on_subject: bool = False
 
     def surrounds(self, store: Store, event: Event, *, subject: str | None = None, same: str = "") -> bool:

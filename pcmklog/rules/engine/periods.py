@@ -4,9 +4,8 @@ from bisect import bisect_left
 from collections.abc import Iterable
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.disruptions import RELAPSE_S, Disruptions
-
-LEAD_S = 2.0  # by which the first effects of an act may be stamped before it
 
 
 class Periods:
@@ -15,8 +14,10 @@ class Periods:
     def __init__(self, disruptions: Disruptions, acts: Iterable[float] = ()) -> None:
         self._disruptions = disruptions
         # The next harm comes `RELAPSE_S` after a recovery at the earliest, and its first signs a little before it.
-        recoveries = (at + RELAPSE_S - LEAD_S for at in disruptions.recoveries)
-        self._ends = sorted((*recoveries, *(at - LEAD_S for at in acts if disruptions.is_calm(at - LEAD_S))))
+        recoveries = (at + RELAPSE_S - SAME_MOMENT_S for at in disruptions.recoveries)
+        self._ends = sorted(
+            (*recoveries, *(at - SAME_MOMENT_S for at in acts if disruptions.is_calm(at - SAME_MOMENT_S)))
+        )
 
     def locate(self, at: float) -> int:
         """Return the number of the period that a time lies in."""
@@ -35,4 +36,4 @@ class Periods:
         """Return whether a fault came with a harm, from which the cluster had recovered by a later time."""
         if fault is None or later is None or not self.are_apart(fault, later):
             return False
-        return self._disruptions.was_mended(fault - LEAD_S, fault + LEAD_S, by=later)
+        return self._disruptions.was_mended(fault - SAME_MOMENT_S, fault + SAME_MOMENT_S, by=later)

@@ -11,13 +11,13 @@ from pcmklog.model import LINK_TEST, Finding
 from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark, load_graph
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.planned import has_lost_service
-from pcmklog.state.procedures.model import SETTLING_S, Procedure, Work
+from pcmklog.state.procedures.model import STEP_REACTION_S, Procedure, Work
 from pcmklog.state.procedures.witnesses.links import LINK_CUT
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import NO_SERVICES, date_by_request, list_outages
 from pcmklog.store import Store
 
-REACTION_S = 10.0  # from a loss of quorum to the stops
+QUORUM_STOP_S = 10.0  # from a loss of quorum to the stops
 PLANNED = "That was planned: it is part of the work at that time."
 
 
@@ -46,7 +46,9 @@ def _still_halts(store: Store, fault: Finding) -> bool:
     if fault.code not in load_graph().halting or fault.at is None or fault.names_end:
         return False
     down = (date_by_request(row) for row in list_outages(store) if row.ended is None and row.form not in NO_SERVICES)
-    has_stopped = any(row.source == fault.node and -STAMP_SLACK <= row.began - fault.at <= REACTION_S for row in down)
+    has_stopped = any(
+        row.source == fault.node and -STAMP_SLACK <= row.began - fault.at <= QUORUM_STOP_S for row in down
+    )
     return has_stopped and find_running_pacemaker(store, fault.node, "mcp") is not None
 
 
@@ -69,7 +71,7 @@ def _is_normal(store: Store, fault: Finding, work: Work) -> bool:
         return False
     nodes = {mark.node for mark in work.marks}
     is_own = "" in nodes or fault.node is None or not nodes.isdisjoint((fault.node, *fault.nodes))
-    is_over = (fault.until or -inf) <= work.ended + SETTLING_S and all(mark.until != inf for mark in work.marks)
+    is_over = (fault.until or -inf) <= work.ended + STEP_REACTION_S and all(mark.until != inf for mark in work.marks)
     is_right = all(misstep.kind not in work.procedure.unless for misstep in work.missteps)
     is_expected = fault.code in list_normal_codes(work.procedure) and is_own and is_right
     return is_expected and is_over and not _still_halts(store, fault)
@@ -86,7 +88,7 @@ def _is_during(finding: Finding, work: Work) -> bool:
     """Return whether a finding began then; the end of a quiet node is dated by its last line, however old."""
     if finding.at is None:
         return False
-    since, until = work.began - STAMP_SLACK, work.ended + SETTLING_S
+    since, until = work.began - STAMP_SLACK, work.ended + STEP_REACTION_S
     if since <= finding.at <= until:
         return True
     has_ended_then = since <= (finding.until or finding.at) <= until

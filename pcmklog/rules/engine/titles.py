@@ -15,7 +15,8 @@ from pcmklog.state.disruptions import find_disruptions
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, UNDATED, clock, dated, day, duration, hosted
 
-BRIEF_S, LONG_S = 10.0, 3600.0  # of a shorter or longer fault the length is told, not the end
+LONG_FAULT_S = 3600.0  # the title of a longer fault does the same
+BRIEF_FAULT_S = 10.0  # the title of a shorter fault gives its length instead of its end
 SECOND_END = compile_lazily(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
 BARE_TIME = compile_lazily(
     r"\b((?:[Aa]t|about|after|and|before|between|from|line:|[Ss]ince|to|until) )(\d\d:\d\d:\d\d)(?! on \d{4}-)"
@@ -83,11 +84,11 @@ def add_recovery(store: Store, finding: Finding, faults: Sequence[Event], *, is_
         return finding
     last, seconds = found
     when = f"at {clock(last.ts)}"
-    if seconds <= BRIEF_S:
+    if seconds <= BRIEF_FAULT_S:
         when = f"within {max(1, ceil(seconds))} s{' each time' if is_repeated else ''}"
     elif is_repeated:
         when = f"each time, last {when}"
-    elif seconds > LONG_S:  # the time of day alone may be of another day
+    elif seconds > LONG_FAULT_S:  # the time of day alone may be of another day
         when = f"after {duration(seconds)}"
     title = f"{finding.title.removesuffix('.')}; {last.text} {when}."
     return replace(finding, title=title, evidence=(*finding.evidence, last.event))

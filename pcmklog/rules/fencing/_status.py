@@ -4,7 +4,8 @@ from collections import defaultdict
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.detectors.status import DAY_S, facts_about, status_candidate, status_facts
+from pcmklog.common.windows import DAY_S
+from pcmklog.detectors.status import facts_about, status_candidate, status_facts
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.state.status.status_facts import Stated

@@ -26,6 +26,7 @@ from itertools import compress
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import LOSS_TO_PLAN_S
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
@@ -33,7 +34,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.resources._operations import group_episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import find_stopped_resources
-from pcmklog.state.config.properties import REACTION_S, prove_fencing_disabled, was_fencing_ever_disabled
+from pcmklog.state.config.properties import prove_fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.nodes.departures import judge_losses
@@ -279,8 +280,8 @@ def _list_complaints(store: Store) -> list[Row]:
 def _had_devices(store: Store, ts: float) -> bool:
     """Return whether a device existed at a time; one that shows only later did, unless the scheduler had complained."""
     since = _find_first_device(store)
-    has_complained = any(row.ts is not None and row.ts <= ts + REACTION_S for row in _list_complaints(store))
-    return since is not None and (since <= ts + REACTION_S or not has_complained)
+    has_complained = any(row.ts is not None and row.ts <= ts + LOSS_TO_PLAN_S for row in _list_complaints(store))
+    return since is not None and (since <= ts + LOSS_TO_PLAN_S or not has_complained)
 
 
 @once

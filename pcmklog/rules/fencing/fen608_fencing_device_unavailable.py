@@ -32,12 +32,13 @@ from dataclasses import replace
 from itertools import pairwise, takewhile
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.checks.fence_devices import read_devices
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.engine.lines import EPISODE_GAP_S, shorten_quote
+from pcmklog.rules.engine.lines import shorten_quote
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.errors import find_exception
 from pcmklog.rules.known.lines import read_short_input

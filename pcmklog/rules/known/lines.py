@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from math import inf
 
+from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble, mentions_cluster_software
 from pcmklog.ingest.files.excerpts import MAX_SHORT_LINES, is_excerpt, is_paste, is_short_copy
 from pcmklog.ingest.files.locations import SOFTWARE_NOTE
@@ -19,7 +20,6 @@ from pcmklog.rules.known.wording import fold_text
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store, once
 
-NEARBY_S = 120.0  # around a symptom, in which the lines of its node may confirm a problem or rule it out
 PASTED_S = 900.0  # the same in a short input, for the lines of all nodes
 PLACES = "select source, line, event from witness"
 
@@ -136,7 +136,7 @@ def match_lines(store: Store, proofs: Iterable[Proof]) -> list[Match]:
         ts = get_clock(store, record.node).read_time(record.text) if is_whole_line else record.ts
         if ts is None:
             return records
-        lines = read_lines(store, record.node, ts - NEARBY_S, ts + NEARBY_S)
+        lines = read_lines(store, record.node, ts - LEAD_UP_S, ts + LEAD_UP_S)
         others = (one for one in lines if one.proof != record.proof and record.text not in one.message)
         near = (Record(one.message, one.proof, one.program, one.node, one.ts) for one in others)
         return [*records, *near, *_find_transport(store, record._replace(ts=ts))]

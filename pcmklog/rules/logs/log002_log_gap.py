@@ -28,8 +28,9 @@ Events of that time may be missing in the log, so the absence of a line proves n
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import EARLY_BOOT_LINES_S
 from pcmklog.database.rows import group_rows
-from pcmklog.ingest.identity.duplicates import MAX_LAG_S
+from pcmklog.ingest.identity.duplicates import MAX_SYSLOG_LAG_S
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -106,8 +107,8 @@ where s.n > ? and s.part >= 0.5 and e.ts - m.first_missing >= ?
 qualify row_number() over (partition by m.node order by m.n desc, m.began, m.source) = 1
 order by m.began, m.source
 """  # noqa: S608
-FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have, and seconds for which it lacks them
-BOOT_S = 10.0  # from the start of the syslog daemon, or else the first sign of a boot, to the first line that it writes
+FEW, KNOWN = 4, 10  # events that a log must lack, and events that it must have
+MIN_LOG_GAP_S = 5.0  # for which a log must lack the events
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
 WORKS = {
     "operation": "an operation on {}",
@@ -137,7 +138,7 @@ def log_gap(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in group[:20]),
         )
     lacks = any(sum(row.n for row in rows) >= FEW for rows in group_rows(store.rows(LACKING), "source").values())
-    for row in store.rows(SILENT, FEW, KNOWN, SHORT) if lacks else ():
+    for row in store.rows(SILENT, FEW, KNOWN, MIN_LOG_GAP_S) if lacks else ():
         if any(node == row.node and row.began < last + 60 and row.until > first - 60 for node, first, last in dropped):
             continue
         beside = range(row.before_line, min(row.after_line, row.before_line + MAX_LINES_AFTER) + 1)
@@ -195,5 +196,5 @@ def _is_reboot(store: Store, node: str, began: float, until: float) -> bool:
     if shutdown is None:
         return False
     starts = (event.ts for event in store.events("syslog.started", node=node) if event.ts is not None)
-    resumed = next((ts for ts in starts if 0 <= ts - shutdown.until <= MAX_LAG_S), shutdown.until)
-    return until <= resumed + BOOT_S
+    resumed = next((ts for ts in starts if 0 <= ts - shutdown.until <= MAX_SYSLOG_LAG_S), shutdown.until)
+    return until <= resumed + EARLY_BOOT_LINES_S

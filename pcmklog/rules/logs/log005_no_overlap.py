@@ -25,7 +25,7 @@ from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.store import Row, Store
 from pcmklog.words import duration
 
-LEAST = 60.0  # seconds; less is a quiet moment
+MIN_DISJOINT_S = 60.0  # a shorter time between two logs is only a quiet moment
 
 
 @rule("LOG005", "no-overlap", "warning")
@@ -33,7 +33,7 @@ def no_overlap(store: Store) -> Iterator[Finding]:
     """Report pairs of nodes whose logs have no time in common."""
     for a, b in combinations(_spans(store), 2):
         early, late = (a, b) if a.begin <= b.begin else (b, a)
-        if late.begin - early.finish < LEAST or _has_replaced(store, late.node, early.node):
+        if late.begin - early.finish < MIN_DISJOINT_S or _has_replaced(store, late.node, early.node):
             continue
         yield Finding(
             None,

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.membership.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
+from pcmklog.state.membership.heartbeat import HEARTBEAT_TAKEOVER_S, find_ping_nodes, was_declared_dead
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -28,7 +28,7 @@ def find_dead_links(store: Store) -> Iterator[Finding]:
     """Report Heartbeat links that failed while the nodes at both ends should have been running."""
     logged = {node.name for node in store.table("node") if node.has_logs}
     cards = TimeIndex(store.events("kernel.link_down"))
-    for node, lines in group_episodes(store.events("heartbeat.link_dead"), TAKEOVER_S):
+    for node, lines in group_episodes(store.events("heartbeat.link_dead"), HEARTBEAT_TAKEOVER_S):
         links = []
         for event in lines:
             peer = event.fields.get("node", "")
@@ -37,7 +37,9 @@ def find_dead_links(store: Store) -> Iterator[Finding]:
         if links:
             ends, at = map(_link, links), links[0].ts or 0.0
             name = links[0].fields.get("interface")
-            card = [e for e in cards.between([node], at - TAKEOVER_S, at) if e.fields.get("interface") == name][-1:]
+            card = [
+                e for e in cards.between([node], at - HEARTBEAT_TAKEOVER_S, at) if e.fields.get("interface") == name
+            ][-1:]
             peer = links[0].fields.get("node", "")
             is_unlogged = find_coverage(store).is_logged(peer, at, at).is_no if at else peer not in logged
             dead = is_unlogged and peer not in find_ping_nodes(store) and was_declared_dead(store, peer, at)
@@ -55,7 +57,7 @@ def find_dead_links(store: Store) -> Iterator[Finding]:
 
 def find_isolated_nodes(store: Store) -> Iterator[Finding]:
     """Report nodes that gave up their resources because ipfail reached too few ping nodes."""
-    for node, lines in group_episodes(_given_up(store), TAKEOVER_S):
+    for node, lines in group_episodes(_given_up(store), HEARTBEAT_TAKEOVER_S):
         gone = any(event.kind == "heartbeat.ipfail_gave_up" for event in lines)
         yield Finding(
             node,

@@ -37,7 +37,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
 from pcmklog.state.membership.member_losses import (
     FOREVER,
-    LEAVE_S,
+    ORDERLY_LEAVE_S,
     MemberLoss,
     PlannedStops,
     find_partitions,
@@ -139,7 +139,7 @@ def _doubt_loss(store: Store, finding: Finding, stops: PlannedStops) -> Finding:
     if finding.at is None or finding.node is None or not finding.node.startswith("node "):
         return finding
     identified = {*map_member_names(store).values()}
-    stopped = [node for node in stops.list_stopping(finding.at, LEAVE_S, after=0) if node not in identified]
+    stopped = [node for node in stops.list_stopping(finding.at, ORDERLY_LEAVE_S, after=0) if node not in identified]
     stopped = [node for node in stopped if node not in finding.nodes and not node.startswith("node ")]
     if len(stopped) != 1:
         return finding

@@ -5,6 +5,14 @@ from math import inf, nextafter
 from pathlib import PurePosixPath
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import (
+    BOOT_S,
+    EARLY_BOOT_LINES_S,
+    LONGEST_SHUTDOWN_S,
+    SAME_MOMENT_S,
+    STONITH_TIMEOUT_S,
+    TRAILING_LINES_S,
+)
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
 from pcmklog.database.stamps import load_event_times
@@ -16,10 +24,7 @@ from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence, select_departures
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
-from pcmklog.state.nodes.returns import (
-    EARLY_LINES_S,
-    read_returns,
-)
+from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.held_stops import find_running_stop
@@ -32,11 +37,6 @@ from pcmklog.words import clock
 OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
 EARLY = ("kernel", "storage")  # which log in a boot before syslog has started
 PARENTS = ("messaging", "mcp", "remote")
-BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
-LONGEST_STOP = 1800.0  # seconds
-NEAR = 3.0  # seconds within which bounds are one time
-SAME_MOMENT_S = 2.0  # ... of a fencing
-FENCING_S = 60.0  # from a failed stop to the last line of the node that is fenced for it
 FAILED_STOPS = Query(
     requires="resource.failed | resource.timed_out",
     sql="""
@@ -83,8 +83,8 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
     stops = TimeIndex(add_columns(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
     starts = index_starts(list_started_runs(store, "mcp", "messaging"))
     for (last, node), rows in sorted(group_rows(_broken(store), "last", "node").items()):
-        start = starts.last(node, last - NEAR)  # a stop from before it was not under way any more
-        stop, back = stops.first(node, max(last - LONGEST_STOP, start.ts if start else -inf), last), rows[0].ts
+        start = starts.last(node, last - TRAILING_LINES_S)  # a stop from before it was not under way any more
+        stop, back = stops.first(node, max(last - LONGEST_SHUTDOWN_S, start.ts if start else -inf), last), rows[0].ts
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
         one = UncleanStop(node, "node", last, back, "", proofs)
         found.append(_date_break(store, _mark_shutdown(store, one) if stop else one))
@@ -117,21 +117,25 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     fencing = _index_fencings(store).first(found.node, last, min(last + SAME_MOMENT_S, back))
     if fencing and found.node in find_remote_nodes(store):  # it was running until it was fenced
         return found._replace(at=fencing.ts, when=f"at {clock(fencing.ts)}, when it was fenced")
-    row = _index_losses(store).first(found.node, last - NEAR, back + NEAR)
+    row = _index_losses(store).first(found.node, last - TRAILING_LINES_S, back + TRAILING_LINES_S)
     loss = row.loss if row else None
     onset = loss.onset if loss else None
     if loss is None or onset is None:
         at, line = _find_last_line(store, found, last, back)
-        return found._replace(at=at, when=f"at {clock(at)}" if back - last <= NEAR else f"after {clock(at)}, {line}")
+        return found._replace(
+            at=at, when=f"at {clock(at)}" if back - last <= TRAILING_LINES_S else f"after {clock(at)}, {line}"
+        )
     earliest = max(last, coalesce(loss.last_line, last))
     if onset.basis == "seen" or (onset.sign == "fencing" and onset.latest - max(earliest, loss.since) <= SAME_MOMENT_S):
         at = max(last, min(onset.ts, back))
         found = found._replace(at=at, when=f"at {clock(at)}")
-        is_of_cluster = onset.sign == "last line" and at - last <= NEAR  # no other program fell silent with it
+        is_of_cluster = (
+            onset.sign == "last line" and at - last <= TRAILING_LINES_S
+        )  # no other program fell silent with it
         may_have_hung = is_of_cluster and _was_fenced_in_silence(store, found, back)
         return found._replace(ending="unasked-or-hung") if may_have_hung else found
     if onset.sign == "no response":
-        missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)
+        missed = min(onset.latest, back - EARLY_BOOT_LINES_S, coalesce(loss.silent_by, onset.ts) + TRAILING_LINES_S)
         last_line = _read_last_time(store, found.node, earliest, max(onset.ts, missed))
         return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
     found = _date_within(store, found, onset, earliest)
@@ -142,7 +146,7 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
 
 def _was_fenced_first(store: Store, found: UncleanStop, missed: float) -> bool:
     """Return whether a silent node was fenced before it booted, so that it may have run until then."""
-    fencing = _index_fencings(store).first(found.node, found.at, coalesce(found.back, missed + FENCING_S))
+    fencing = _index_fencings(store).first(found.node, found.at, coalesce(found.back, missed + STONITH_TIMEOUT_S))
     if found.ending != "unasked" or fencing is None:
         return False
     return not read_returns(store)[found.node].find_first(["boot"], found.at, fencing.ts)
@@ -152,9 +156,9 @@ def _date_within(store: Store, found: UncleanStop, onset: Onset, earliest: float
     """Return a break of which only bounds are known; the node still logged at `earliest`."""
     if onset.sign == "last line" and onset.ts == onset.earliest and onset.ts > earliest:  # a panic without a time
         return found._replace(at=onset.ts, when=f"at about {clock(onset.ts)}")
-    if onset.earliest is not None and onset.earliest > earliest + NEAR:
+    if onset.earliest is not None and onset.earliest > earliest + TRAILING_LINES_S:
         return found._replace(at=onset.earliest, when=f"between {clock(onset.earliest)} and {clock(onset.latest)}")
-    if onset.latest - earliest <= NEAR and onset.sign != "fencing":
+    if onset.latest - earliest <= TRAILING_LINES_S and onset.sign != "fencing":
         return found._replace(at=earliest, when=f"at {clock(earliest)}")
     at, line = _find_last_line(store, found, earliest, onset.latest)
     return found._replace(at=at, when=f"between {clock(at)} ({line}) and {clock(onset.latest)}")
@@ -168,9 +172,9 @@ def _find_last_line(store: Store, stop: UncleanStop, since: float, until: float)
     boot = _index_boots(store).first(stop.node, since, max(until, coalesce(stop.back, until)))
     is_back = (_last_word(store, stop.node) or since) > since
     if boot or is_back:
-        until = min(until, boot.ts - EARLY_LINES_S if boot else coalesce(stop.back, until) - NEAR)
+        until = min(until, boot.ts - EARLY_BOOT_LINES_S if boot else coalesce(stop.back, until) - TRAILING_LINES_S)
     last = _read_last_time(store, stop.node, since, until)
-    if last > since + NEAR and is_back and not boot:
+    if last > since + TRAILING_LINES_S and is_back and not boot:
         return since, "its last recognised log line"
     return last, "its last log line"
 
@@ -190,7 +194,7 @@ def _read_last_time(store: Store, node: str, since: float, until: float) -> floa
 
 def _was_fenced_in_silence(store: Store, found: UncleanStop, missed: float) -> bool:
     """Return whether the absence in which a node was missed has a fencing, and no boot before that."""
-    absence = find_absence(store, found.node, missed + NEAR)
+    absence = find_absence(store, found.node, missed + TRAILING_LINES_S)
     if found.ending != "unasked" or absence is None or absence.fenced is None:
         return False
     return not read_returns(store)[found.node].find_first(["boot"], found.at, absence.fenced)
@@ -207,12 +211,12 @@ def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: fl
 
 def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:
     """Return a break that came during a shutdown: a fencing cut that short, or else it ended by itself."""
-    until = min(coalesce(found.back, inf), found.at + LONGEST_STOP)
-    if fencing := _index_fencings(store).first(found.node, found.at - NEAR, until):
+    until = min(coalesce(found.back, inf), found.at + LONGEST_SHUTDOWN_S)
+    if fencing := _index_fencings(store).first(found.node, found.at - TRAILING_LINES_S, until):
         how, when = "It was fenced during its shutdown", f"at {clock(fencing.ts)}"
         return found._replace(what="node", how=how, when=when)
-    failed = _index_failed_stops(store).first(found.node, found.at - FENCING_S, found.at + NEAR)
-    if failed and found.what == "node" and not find_coverage(store).covers(found.at, FENCING_S, but=found.node):
+    failed = _index_failed_stops(store).first(found.node, found.at - STONITH_TIMEOUT_S, found.at + TRAILING_LINES_S)
+    if failed and found.what == "node" and not find_coverage(store).covers(found.at, STONITH_TIMEOUT_S, but=found.node):
         how = f"A resource had failed to stop at {clock(failed.ts)}, so the node was probably fenced"
         return found._replace(ending="reset-in-shutdown", how=how, proofs=(*found.proofs, failed.id))
     return found._replace(ending="in-shutdown")
@@ -233,7 +237,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             for n in gone
         )
         boot = (
-            read_returns(store)[row.node].find_first(["boot"], row.moment, row.back + NEAR)
+            read_returns(store)[row.node].find_first(["boot"], row.moment, row.back + TRAILING_LINES_S)
             if row.how == "lost"
             else None
         )
@@ -284,7 +288,7 @@ def _is_inferred(store: Store, killed: Row) -> bool:
 
 
 def _find_last_before_restart(store: Store, lost: Row) -> float:
-    return _last_word(store, lost.node, lost.back - EARLY_LINES_S) or lost.moment
+    return _last_word(store, lost.node, lost.back - EARLY_BOOT_LINES_S) or lost.moment
 
 
 def _was_reset(store: Store, lost: Row) -> bool:
@@ -334,7 +338,7 @@ def _broken(store: Store) -> Iterator[Row]:
     for ts, node, event in sorted({*_restarts(store)}):
         own = load_event_times(store)[node]
         if (last := own.last(own.roles.keys() - {*OUTSIDE, *EARLY}, ts)) is not None:
-            last = max(last, own.last(EARLY, ts - BOOTING) or last)
+            last = max(last, own.last(EARLY, ts - BOOT_S) or last)
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             is_logged = not is_in_gap(last, ts, find_coverage(store).list_gaps(node))
             if ran and is_logged and not shutdowns.has(node, last - 60, ts) and not _took_leave(store, node, last, ts):
@@ -349,12 +353,12 @@ def _took_leave(store: Store, node: str, last: float, back: float) -> bool:
     absence = find_absence(store, node, back)
     if absence is None or absence.lost is None or absence.fenced is not None or is_excerpt(store):
         return False
-    since, until = absence.lost - BOOTING, absence.lost + NEAR
+    since, until = absence.lost - BOOT_S, absence.lost + TRAILING_LINES_S
     is_listed = any(not one.is_reported for one in select_departures(store, absence))
     has_timed_out = _index_timeouts(store).between(absence.observers, since, until)
     stops = (run.ended for run in read_runs(store) if (run.node, run.role, run.how) == (node, "mcp", "stopped"))
-    is_stopping = any(ended and last - EARLY_LINES_S <= ended <= absence.lost for ended in stops)
-    return is_listed and not has_timed_out and last + (0 if is_stopping else EARLY_LINES_S) < absence.lost < back
+    is_stopping = any(ended and last - EARLY_BOOT_LINES_S <= ended <= absence.lost for ended in stops)
+    return is_listed and not has_timed_out and last + (0 if is_stopping else EARLY_BOOT_LINES_S) < absence.lost < back
 
 
 @once
@@ -370,7 +374,7 @@ def _list_parents(store: Store) -> Iterator[DaemonRunRow]:
     for run in read_runs(store):
         is_sole = (
             (run.role, run.how, run.began, run.stopping) == ("controller", "lost", None, None)
-            and load_event_times(store)[run.node].last(PARENTS, coalesce(run.ended, inf) + NEAR) is None
+            and load_event_times(store)[run.node].last(PARENTS, coalesce(run.ended, inf) + TRAILING_LINES_S) is None
         )  # fmt: skip
         if run.role in PARENTS or (is_sole and not is_excerpt(store)):
             yield run

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Finding, Line
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.nodes.run_index import find_last_run
@@ -11,7 +12,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 VERBS, OBJECTS = {"start", "restart"}, {"cluster", "pacemaker"}
-SLACK_S = 2.0
 
 
 def report_masked_units(store: Store) -> Iterator[Finding]:
@@ -21,7 +21,7 @@ def report_masked_units(store: Store) -> Iterator[Finding]:
         if (attempt := min(_list_attempts(store, mask), key=lambda attempt: attempt[0], default=None)) is None:
             continue
         at, occasion, proof = attempt
-        corosync = find_last_run(store, node, "messaging", at + SLACK_S)
+        corosync = find_last_run(store, node, "messaging", at + SAME_MOMENT_S)
         if corosync and (corosync.began or 0.0) > mask.change.ts:
             continue
         yield Finding(
@@ -37,7 +37,7 @@ def report_masked_units(store: Store) -> Iterator[Finding]:
 
 def _list_attempts(store: Store, mask: SwitchOff) -> Iterator[tuple[float, str, int | Line]]:
     """Yield the starts while the daemon was down; a boot under a mask that was lifted afterwards is planned work."""
-    change, until = mask.change, min(mask.undone, mask.started - SLACK_S)
+    change, until = mask.change, min(mask.undone, mask.started - SAME_MOMENT_S)
     for boot in store.events("system.booted", node=change.node) if until == inf else ():
         if boot.ts and boot.ts > change.ts and boot.pid in (None, 1):
             yield boot.ts, "its boot at ", boot.id

@@ -8,14 +8,14 @@ from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
 GAP = 120.0
-PATIENCE = 20.0  # seconds: pmxcfs starts before Corosync, ends after it, and tries again every few seconds
+PMXCFS_WAIT_S = 20.0  # pmxcfs starts before Corosync, ends after it, and tries again every few seconds
 
 
 def find_waits_for_corosync(store: Store) -> Iterator[Finding]:
     """Return the times in which pmxcfs could not connect to Corosync."""
     for node, tries in split_episodes(store, store.events("pmxcfs.no_messaging"), GAP):
         first, last = tries[0].ts or 0.0, tries[-1].ts or 0.0
-        if last - first >= PATIENCE:
+        if last - first >= PMXCFS_WAIT_S:
             yield Finding(
                 node,
                 f"Corosync did not run on {node} from {clock(first)} for at least {duration(last - first)}: "

@@ -23,6 +23,7 @@ other nodes fence it, or start the same resources a second time if fencing is no
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import DYING_S, EPISODE_GAP_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.database.stamps import load_event_times
@@ -55,10 +56,9 @@ where kind in ('corosync.stopped_by_signal', 'corosync.stopped_by_admin', 'coros
 order by ts, id
 """
 _echoes = index_by_time(ECHOES)
-BEFORE, BEHIND, ECHO = 1.5, 5.0, 4.0  # seconds around the end of Corosync in which others tell of it
+BEFORE, ECHO = 1.5, 4.0  # seconds around the end of Corosync in which others tell of it
 MOST_ECHOES = 15
 NEVER = float("-inf")
-EPISODE = 300.0  # seconds in which the losses of several daemons are one
 # Clients that lost a Corosync of which the bundle has no line; not where Pacemaker had been asked to stop.
 ONLY_CLIENTS = Query(
     requires="pacemaker.messaging_lost | pacemakerd.lost_messaging | child.respawn_delayed",
@@ -89,7 +89,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
     """Report each time that Corosync ended while Pacemaker was running on the node."""
     for run in _ended(store):
         moment = run.ended if run.stopping is None or run.refused is not None else run.stopping
-        losses = _losses(store).between([run.node], moment - BEFORE, run.ended + BEHIND)
+        losses = _losses(store).between([run.node], moment - BEFORE, run.ended + DYING_S)
         losses.sort(key=lambda loss: (not loss.by_client, loss.id))
         if not losses or _in_an_ordered_stop(store, run, losses):
             continue
@@ -123,7 +123,7 @@ def _only_clients(store: Store) -> Iterator[Finding]:
     last: dict[str, float] = {}
     unheard = any(own.roles and "messaging" not in own.roles for own in load_event_times(store).values())
     for row in store.rows(ONLY_CLIENTS) if unheard else ():
-        if row.ts is not None and row.ts - last.get(row.node, float("-inf")) < EPISODE:
+        if row.ts is not None and row.ts - last.get(row.node, float("-inf")) < EPISODE_GAP_S:
             continue
         last[row.node] = row.ts or 0.0
         yield Finding(

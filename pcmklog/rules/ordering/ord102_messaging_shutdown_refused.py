@@ -21,6 +21,7 @@ soon as Pacemaker does.
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -30,7 +31,7 @@ from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-EPISODE = 900.0  # seconds: the plugin repeats the line after 300 s at the earliest while one stop is pending
+REFUSAL_REPEAT_S = 900.0  # the plugin repeats the line after 300 s at the earliest while one stop is pending
 UNLOADING = Query(
     requires="corosync.unloading",
     sql="""
@@ -38,7 +39,6 @@ select id, node, ts from event where kind = 'corosync.unloading'
 """,
 )
 _unloading = index_by_time(UNLOADING)
-MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the same question
 
 
 @rule(
@@ -50,7 +50,7 @@ MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the sa
 def messaging_shutdown_refused(store: Store) -> Iterator[Finding]:
     """Report that Corosync or CMAN refused to stop; a node's refusals in close succession are one finding."""
     asked = store.events("plugin.refused", "pacemaker.shutdown_asked", "cman.shutdown_asked")
-    for node, group in split_episodes(store, filter(_held_back, asked), EPISODE):
+    for node, group in split_episodes(store, filter(_held_back, asked), REFUSAL_REPEAT_S):
         yield _finding(store, node, group)
 
 
@@ -67,7 +67,7 @@ def _finding(store: Store, node: str, group: list[Event]) -> Finding:
     first, last = group[0], group[-1]
     assert first.ts is not None
     assert last.ts is not None
-    moments = 1 + sum((b.ts or 0.0) - (a.ts or 0.0) > MOMENT for a, b in pairwise(group))
+    moments = 1 + sum((b.ts or 0.0) - (a.ts or 0.0) > SAME_ATTEMPT_S for a, b in pairwise(group))
     again = f" ({times(moments)})" if moments > 1 else ""
     unloading = _unloading(store).between([node], (first.ts or 0.0) - 2, last.ts)
     name = "CMAN" if first.kind.startswith("cman") else "Corosync"

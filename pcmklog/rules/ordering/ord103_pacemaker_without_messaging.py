@@ -23,6 +23,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -36,10 +37,9 @@ from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, duration
 
-EPISODE = 120.0  # seconds: attempts that follow each other so closely are one story
-PATIENCE = 2.0  # seconds of waiting that are normal: the first retry comes after one second
-ANSWER = 10.0  # seconds in which a pacemakerd that found Corosync shows it
-UNSEEN = 5.0  # the same where no line of Corosync tells when it started
+NORMAL_WAIT_S = 2.0  # for Corosync; the first retry comes after one second
+CONNECTION_SHOWN_S = 10.0  # in which a pacemakerd that found Corosync shows it
+UNDATED_WAIT_S = 5.0  # the normal wait if no line of Corosync shows when it started
 RUNNING = """
 select id, node, began as ts, pid, coalesce(ended, 'infinity'::double) as ended from life
 where role = 'mcp' and how not in ('refused', 'failed', 'unknown')
@@ -54,7 +54,7 @@ select id, node, ts, pid from event where daemon = 'pacemakerd' and kind = 'pace
 """,
 )
 _started = index_by_time(STARTED)
-SOON = 10.0  # seconds after its last vain try in which it says that it started
+STARTED_AFTER_RETRY_S = 10.0  # after its last failed attempt, in which pacemakerd logs that it started
 ATTEMPT = """
 select id, node, ts from event
 where daemon = 'pacemakerd' and kind in ('pacemakerd.invoked', 'daemon.core_directory', 'daemon.log_file')
@@ -93,7 +93,7 @@ def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
             yield found
     for row in store.rows(SILENT_ATTEMPTS):
         down = _find_status_down(store, row.node, row.began)
-        if (down or find_coverage(store).covers(row.began, ANSWER)) and _up(
+        if (down or find_coverage(store).covers(row.began, CONNECTION_SHOWN_S)) and _up(
             store, row.node, row.began, row.began
         ) is None:
             more = _told(store, row.node, row.began - 0.5, row.began + 1.5)
@@ -123,7 +123,11 @@ def _find_status_down(store: Store, node: str, began: float) -> list[Line]:
 def _choose_variant(store: Store, node: str | None, began: float) -> str:
     """Return `too-early`, unless Corosync or CMAN had just failed there: then another start would fail too."""
     failures = (event for event in _list_layer_failures(store) if node in (None, event.node))
-    return "" if any(began - EPISODE <= (event.ts or began) <= began + SOON for event in failures) else "too-early"
+    return (
+        ""
+        if any(began - LEAD_UP_S <= (event.ts or began) <= began + STARTED_AFTER_RETRY_S for event in failures)
+        else "too-early"
+    )
 
 
 @once
@@ -145,7 +149,7 @@ def _episodes(store: Store) -> list[list[Event]]:
         for event in store.events("pacemakerd.no_messaging", "pacemakerd.gave_up")
         if not _had_been_running(store, event)
     )
-    return [group for _, group in split_episodes(store, vain, EPISODE)]
+    return [group for _, group in split_episodes(store, vain, LEAD_UP_S)]
 
 
 def _had_been_running(store: Store, event: Event) -> bool:
@@ -181,7 +185,7 @@ def _shows_absence(store: Store, tries: list[Event]) -> bool:
 
 def _describe_tries(tries: list[Event]) -> str:
     """Return how long pacemakerd tried, or how often: what it prints reaches the journal all at once, at its exit."""
-    if (seconds := (tries[-1].ts or 0.0) - (tries[0].ts or 0.0)) >= PATIENCE:
+    if (seconds := (tries[-1].ts or 0.0) - (tries[0].ts or 0.0)) >= NORMAL_WAIT_S:
         return f" after {duration(seconds)}"
     count = len({event.fields["seconds"] for event in tries if "seconds" in event.fields})
     return f" after {count} tries" if count > 1 else ""
@@ -200,11 +204,15 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
     first, last = group[0], group[-1]
     node, begun, ended = first.node, first.ts or 0.0, last.ts or 0.0
     ends = [event for event in group if event.kind == "pacemakerd.gave_up"]
-    started = (row.ts for row in _started(store).between([node or ""], ended, ended + SOON) if row.pid == last.pid)
+    started = (
+        row.ts
+        for row in _started(store).between([node or ""], ended, ended + STARTED_AFTER_RETRY_S)
+        if row.pid == last.pid
+    )
     over = ended if ends else next(started, ended)
     up = _up(store, node, over, begun)
     alone = min(over, up) - begun if up is not None else ended - begun
-    if not ends and alone < (PATIENCE if up is not None else UNSEEN):
+    if not ends and alone < (NORMAL_WAIT_S if up is not None else UNDATED_WAIT_S):
         return None
     variant = _choose_variant(store, node, begun) if ends else "waited"
     tries = [event for event in group if not ends or (event.ts or 0.0) <= (ends[0].ts or 0.0)]  # of the first start

@@ -28,6 +28,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import BOOT_TO_CLUSTER_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Event, Finding, Line
@@ -59,14 +60,13 @@ from pcmklog.words import clock, duration, listing
 
 PACEMAKER = ("mcp", "cib", "controller", "fencer", "executor", "attrd")
 ENABLED, DISABLED, MASKED, UNMASKED = "enabled", "disabled", "masked", "unmasked"  # effects of commands
-LONG = 60.0  # seconds without Pacemaker that are no mere pause between two commands
-SHORT = 30.0  # the same when the log, or Corosync itself, ends before Pacemaker came
-MENDED = 15.0  # the same when it had been disabled
-QUIET = 3.0  # the same when a command left it out and the logs end: an idle cluster logs nothing more
+WITHOUT_PACEMAKER_S = 60.0  # a longer time without Pacemaker is not just a pause between two commands
+WITHOUT_PACEMAKER_AT_END_S = 30.0  # the same if the log, or Corosync itself, ends before Pacemaker starts
+WITHOUT_DISABLED_PACEMAKER_S = 15.0  # the same if Pacemaker had been disabled
+LEFT_OUT_BY_COMMAND_S = 3.0  # the same if a command left Pacemaker out and the logs end, as an idle node is silent
 MANY = 3  # messages that nobody took
 TICK = 1e-6  # seconds; no stamp tells less
-LATE = 300.0  # seconds after which a start still counts as forgotten
-BOOT_S = 600.0  # from a boot to the start of Corosync that belongs to it
+FORGOTTEN_START_S = 300.0  # a start of Pacemaker that comes later still counts as forgotten
 PEERS = """
 select id, node, began, ended from life
 where role in ('mcp', 'controller') and how not in ('refused', 'failed', 'unknown')
@@ -124,7 +124,7 @@ def _list_dropped_starts(store: Store, reported: Sequence[Finding]) -> Iterator[
         unit, node, at = event.fields.get("unit"), event.node, event.ts
         if unit not in STACK_UNITS or node is None or at is None or event.pid not in (None, 1):
             continue
-        if not any(other == node and -QUIET <= ts - at <= BOOT_S for other, ts in known):
+        if not any(other == node and -LEFT_OUT_BY_COMMAND_S <= ts - at <= BOOT_TO_CLUSTER_S for other, ts in known):
             known.append((node, at))
             yield _report_dropped_start(store, node, at, event)
 
@@ -165,11 +165,19 @@ def _list_long_omissions(store: Store) -> Iterator[Finding]:
 
 def _choose_limit(store: Store, run: Row, alone: float) -> float:
     """Return how long Corosync must have run without Pacemaker for that to be reported."""
-    needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
-    if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
-        needed = MENDED
-    if QUIET <= alone < needed and _is_left_alone(store, run):
-        needed = QUIET
+    needed = (
+        FORGOTTEN_START_S
+        if run.pacemaker is not None
+        else WITHOUT_PACEMAKER_AT_END_S
+        if run.until == run.ended or run.ended is None
+        else WITHOUT_PACEMAKER_S
+    )
+    if WITHOUT_DISABLED_PACEMAKER_S <= alone < needed and (
+        _was_switched_off(store, run) or _find_better_boot(store, run)
+    ):
+        needed = WITHOUT_DISABLED_PACEMAKER_S
+    if LEFT_OUT_BY_COMMAND_S <= alone < needed and _is_left_alone(store, run):
+        needed = LEFT_OUT_BY_COMMAND_S
     return needed
 
 
@@ -189,7 +197,11 @@ def _report_missed_start(start: MissedStart) -> Finding:
 def _add_omission(store: Store, finding: Finding) -> Finding:
     """Return the finding on a boot that left the cluster out, with the units that were new in it."""
     node, at = finding.node or "", finding.at or inf
-    boots = list_boot_spans(store, node, at - QUIET) if finding.variant in ("both-skipped", "skipped-at-boot") else ()
+    boots = (
+        list_boot_spans(store, node, at - LEFT_OUT_BY_COMMAND_S)
+        if finding.variant in ("both-skipped", "skipped-at-boot")
+        else ()
+    )
     boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
     if boot is None:
         return finding
@@ -224,7 +236,11 @@ def _is_left_alone(store: Store, run: Row) -> bool:
     """Return whether the logs end with a Corosync that a command, or a boot after one, started without Pacemaker."""
     if run.pacemaker is not None or run.ended is not None or run.stack != "corosync":
         return False
-    acts = [act.subject for act in read_activities(store, run.began - QUIET, run.until) if act.node == run.node]
+    acts = [
+        act.subject
+        for act in read_activities(store, run.began - LEFT_OUT_BY_COMMAND_S, run.until)
+        if act.node == run.node
+    ]
     is_typed = any(is_command_of_kind(act, "starts_corosync") and "restart" not in act for act in acts)
     return (is_typed and not any("pacemaker" in act for act in acts)) or _was_switched_off(store, run)
 
@@ -239,18 +255,25 @@ def _was_switched_off(store: Store, run: Row) -> bool:
     if earlier and earlier[-1].kind == MASKED and earlier[-1].detail != "runtime":
         return True
     if earlier and earlier[-1].kind == DISABLED:
-        return any(earlier[-1].ts < (one.ts or 0.0) <= run.up + MENDED for one in store.events(*BOOTS, node=run.node))
-    return any(one.kind == ENABLED and run.up <= one.ts <= coalesce(run.pacemaker, -inf) + LONG for one in own)
+        return any(
+            earlier[-1].ts < (one.ts or 0.0) <= run.up + WITHOUT_DISABLED_PACEMAKER_S
+            for one in store.events(*BOOTS, node=run.node)
+        )
+    return any(
+        one.kind == ENABLED and run.up <= one.ts <= coalesce(run.pacemaker, -inf) + WITHOUT_PACEMAKER_S for one in own
+    )
 
 
 def _find_better_boot(store: Store, run: Row) -> BootSpan | None:
     """Return the boot before that of a Corosync, if only the earlier one tried to start Pacemaker too."""
     boots = [boot for boot in list_boot_spans(store, run.node) if boot.is_exact and boot.began <= run.began]
-    if len(boots) < 2 or not run.began <= boots[-1].ended < coalesce(run.pacemaker, inf) - QUIET:
+    if len(boots) < 2 or not run.began <= boots[-1].ended < coalesce(run.pacemaker, inf) - LEFT_OUT_BY_COMMAND_S:
         return None
     before, own = boots[-2:]
     starts = (start.began or inf for start in list_started_runs(store, "mcp") if start.node == run.node)
-    if not any(before.began <= at <= before.ended + QUIET for at in starts) or _was_switched_off(store, run):
+    if not any(before.began <= at <= before.ended + LEFT_OUT_BY_COMMAND_S for at in starts) or _was_switched_off(
+        store, run
+    ):
         return None
     changes = read_unit_changes(store, run.node, own.began, own.ended)
     return None if any(change.name.lower().startswith("pacemaker") for change in changes) else before
@@ -316,7 +339,7 @@ def _add_obstacle(store: Store, run: Row, finding: Finding) -> Finding:
     lead = f"Pacemaker was not started on {run.node}"
     if awaited := list_unfinished_units(store, run.node, run.began):
         return _add_wait(finding, lead, awaited)
-    act = find_start_command(store, run.node, run.began - MENDED, run.until)
+    act = find_start_command(store, run.node, run.began - WITHOUT_DISABLED_PACEMAKER_S, run.until)
     if act and "pacemaker" in act.subject:
         title = f"{lead}, although a start command was run at {clock(act.ts)}."
         proofs = act.proof, *finding.evidence
@@ -343,7 +366,7 @@ def _may_be_disabled(store: Store, run: Row) -> bool:
     if _is_left_alone(store, run):
         return False
     boots = [event.ts for event in store.events(*BOOTS, node=run.node) if event.ts is not None]
-    return run.stack != "corosync" or not boots or any(0 <= run.began - ts <= BOOT_S for ts in boots)
+    return run.stack != "corosync" or not boots or any(0 <= run.began - ts <= BOOT_TO_CLUSTER_S for ts in boots)
 
 
 def _waiting(store: Store) -> Iterator[Row]:

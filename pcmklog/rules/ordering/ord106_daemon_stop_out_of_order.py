@@ -20,15 +20,16 @@ keep running, the shutdown hangs, or the node is fenced.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.sequences.model import ENDED, STOPPING
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-BEFORE_S = 30.0  # before a shutdown, in which the loss of a daemon explains its order
+LOSS_BEFORE_SHUTDOWN_S = 30.0  # before a shutdown, in which the loss of a daemon explains its order
 _index_losses = index_by_time("""
 select id, node, ts from event
 where kind in ('child.signalled', 'child.forced', 'child.killed_unresponsive', 'child.fatal', 'child.respawn_inhibited',
@@ -43,7 +44,9 @@ def daemon_stop_out_of_order(store: Store) -> Iterator[Finding]:
         if shutdown.outcome in ("killed", "crashed"):
             continue
         finding = _report_early_request(shutdown) or _report_early_end(shutdown)
-        if finding and not _index_losses(store).has(shutdown.node, shutdown.began - BEFORE_S, shutdown.ended + SLACK_S):
+        if finding and not _index_losses(store).has(
+            shutdown.node, shutdown.began - LOSS_BEFORE_SHUTDOWN_S, shutdown.ended + ROUNDING_S
+        ):
             yield finding
 
 

@@ -27,6 +27,7 @@ the other nodes.
 from collections.abc import Iterator
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -39,7 +40,6 @@ from pcmklog.state.sequences.units import find_unit_failures
 from pcmklog.store import Store
 from pcmklog.words import begin_sentence, clock, duration, fill_placeholders, times
 
-EPISODE = 300.0  # seconds between starts that fail for one reason
 TIMEOUT = "systemd's start timeout for <subject> expired"
 REASONS = {
     FailureKind.UNIT_TIMED_OUT: (TIMEOUT, ""),
@@ -84,7 +84,9 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
     """Report startups that did not complete; consecutive ones of a node are one finding."""
     starts = (start for start in list_failed_starts(store) if start.kind in REASONS)
     ordered = sorted(starts, key=lambda start: (start.node, start.at))
-    episodes = split_runs(ordered, lambda last, start: last.node == start.node and start.at <= last.until + EPISODE)
+    episodes = split_runs(
+        ordered, lambda last, start: last.node == start.node and start.at <= last.until + EPISODE_GAP_S
+    )
     yield from map(_report_episode, episodes)
     for failure in find_unit_failures(store):
         if failure.starting:

@@ -31,6 +31,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import group_rows
 from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
@@ -52,11 +53,10 @@ from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import begin_sentence, clock, duration
 
-AT_ONCE_S = 2.0
-UNFINISHED = 30.0  # seconds that the log must go on after a stop that has no end
-UNFINISHED_IN_EXCERPT = 300.0  # the same where somebody chose the last line, and nothing else shows a stall
-SLOW = 20.0  # seconds from which a stop that ended well is worth a word
-EPISODE_S = 1800.0  # the scheduler repeats itself at least every 15 minutes
+UNFINISHED_SHUTDOWN_S = 30.0  # for which the log must go on after a stop that has no end
+UNFINISHED_IN_EXCERPT_S = 300.0  # the same if somebody chose the last line, and nothing else shows a stall
+SLOW_SHUTDOWN_S = 20.0  # from which a stop that ended well is reported
+SCHEDULER_REPEAT_S = 1800.0  # the scheduler repeats itself at least every 15 minutes
 STOPS = Query(
     requires="life:stopping",
     sql="""
@@ -131,7 +131,9 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
             found = _name_drop_in(store, _name_obstacle(store, found, stop, signs)) if whole else found
             if not _is_only_cut_off(store, found, stop, signs):
                 yield _add_end(_date_stall(found, signs), stop, signs)
-        elif whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW:
+        elif (
+            whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW_SHUTDOWN_S
+        ):
             yield _slow(store, stop)
     yield from _report_blocked_elsewhere(store, told, reported)
 
@@ -140,9 +142,9 @@ def _report_blocked_elsewhere(store: Store, told: dict[str, list[Row]], reported
     """Report the blocked shutdowns that only the log of the DC shows."""
     for node, mine in told.items():
         blocked = [sign for sign in mine if sign.kind == "node.shutdown_blocked" and sign.id not in reported]
-        for group in split_series(store, ((sign.ts, sign) for sign in blocked), EPISODE_S):
+        for group in split_series(store, ((sign.ts, sign) for sign in blocked), SCHEDULER_REPEAT_S):
             first, last = group[0], group[-1]
-            if not is_fenced(store, node, first.ts, last.ts + UNFINISHED):
+            if not is_fenced(store, node, first.ts, last.ts + UNFINISHED_SHUTDOWN_S):
                 found = Finding(node, "", at=first.ts, evidence=tuple(sign.id for sign in group[:MOST_STEPS]))
                 held = HeldStop(first.rsc, node, first.ts, first.id)
                 is_over = has_pacemaker_started(store, node, last.ts)
@@ -154,7 +156,7 @@ def _is_only_cut_off(store: Store, found: Finding, stop: Row, signs: list[Row]) 
     waits_for_resources = stop.role == "mcp" or stop.stack == "plugin-v0"  # Corosync alone stops at once
     if found.variant or _serious(signs) or not (waits_for_resources and is_paste(store)):
         return False
-    return not find_coverage(store).covers(stop.stopping, UNFINISHED_IN_EXCERPT, stop.node)
+    return not find_coverage(store).covers(stop.stopping, UNFINISHED_IN_EXCERPT_S, stop.node)
 
 
 def _date_stall(found: Finding, signs: list[Row]) -> Finding:
@@ -178,10 +180,10 @@ def _add_end(found: Finding, stop: Row, signs: list[Row]) -> Finding:
 
 def _is_endless(store: Store, stop: Row) -> bool:
     """Return whether the log goes on without the end of a stop, unless all daemons fell silent as Corosync ended."""
-    if stop.over is not None or not find_coverage(store).covers(stop.stopping, UNFINISHED, stop.node):
+    if stop.over is not None or not find_coverage(store).covers(stop.stopping, UNFINISHED_SHUTDOWN_S, stop.node):
         return False
     corosync = find_last_run(store, stop.node, MESSAGING, stop.stopping)
-    return not (corosync and corosync.ended and stop.log_end - stop.stopping <= AT_ONCE_S)
+    return not (corosync and corosync.ended and stop.log_end - stop.stopping <= SAME_MOMENT_S)
 
 
 def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) -> Finding:
@@ -200,7 +202,7 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
         return found
     running = find_running_stop(store, node, stop.stopping, until)
     is_killed = any(sign.kind.startswith("unit.") for sign in signs)
-    if running and running.ts is not None and (is_killed or until - running.ts >= SLOW):
+    if running and running.ts is not None and (is_killed or until - running.ts >= SLOW_SHUTDOWN_S):
         verb = "was cut short" if is_killed else "hung"
         end = "when systemd's stop timeout expired" if is_killed else f"after {duration(until - running.ts)}"
         return replace(
@@ -266,7 +268,7 @@ def _serious(signs: list[Row]) -> bool:
 
 def _finding(store: Store, stop: Row, until: float, signs: list[Row], *, endless: bool) -> Finding:
     reason = _reason(signs)
-    is_silent = endless and until - stop.stopping < UNFINISHED  # only the lines of other programs go on
+    is_silent = endless and until - stop.stopping < UNFINISHED_SHUTDOWN_S  # only the lines of other programs go on
     last = find_coverage(store).find_end(stop.node) if is_silent else None
     took = duration((last or until) - stop.stopping)
     end = f"had not finished after {took}" if endless else f"took {took} to finish"
@@ -326,7 +328,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
     for fact in facts_about(store, "unit", "stopping", "deactivating"):
         if fact.name != "pacemaker":
             continue
-        since = -inf if fact.at is None or is_excerpt(store) else fact.at - EPISODE_S
+        since = -inf if fact.at is None or is_excerpt(store) else fact.at - SCHEDULER_REPEAT_S
         held = find_failed_stop(store, fact.host, since) or _find_listed_stop(store, fact.host)
         if held and not has_pacemaker_started(store, held.node, held.ts):
             # The time of the failure is on the clock of the logs; that of the unit may be in another zone.

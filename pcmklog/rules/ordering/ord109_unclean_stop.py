@@ -31,6 +31,7 @@ only after fencing.
 from collections.abc import Container, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import LOSS_DETECTION_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
@@ -50,7 +51,6 @@ ENDINGS: dict[Ending, str] = {
     "reset-in-shutdown": "was reset during its shutdown",
 }
 FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
-LAST_LINE_S = 120.0
 MOST_AROUND = 200  # ends whose surroundings are looked up
 # For each end the last lines of each daemon before it and the first ones behind it, and what the peers said.
 AROUND = """
@@ -114,7 +114,7 @@ def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
         if away.node in told or not (away.lost and away.fenced and away.booted) or away.fenced - away.lost < FLUSH_S:
             continue
         lines = [one for one in read_lines(store, away.node, -inf, away.booted - 1) if one.node == away.node]
-        if lines and 0 < away.lost - lines[-1].ts <= LAST_LINE_S:
+        if lines and 0 < away.lost - lines[-1].ts <= LOSS_DETECTION_S:
             yield Finding(
                 away.node,
                 f"Node {away.node} crashed, hung or lost power after {clock(lines[-1].ts)}. It logged nothing, not "

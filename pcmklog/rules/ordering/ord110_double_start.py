@@ -32,7 +32,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 EPISODE = 120.0  # seconds between attempts of one story
-UNIT_START_S = 5.0  # from systemd's "Starting" to the refusal
+START_REFUSAL_S = 5.0  # from systemd's "Starting" to the refusal
 KINDS = (
     "pacemakerd.duplicate",
     "pacemakerd.needs_plugin_v1",
@@ -171,7 +171,11 @@ def _find_start_by_hand(store: Store, node: str, refused: float) -> Event | None
     of_unit = [e for e in store.events(*kinds, node=node) if e.ts and e.ts <= refused and name_service(e) == "Corosync"]
     # The unit fails after the refusal, but a timestamp of whole seconds can date that failure earlier.
     of_unit = [event for event in of_unit if event.kind != "unit.failed" or refused - (event.ts or 0.0) >= 1]
-    if not of_unit or of_unit[-1].kind != "unit.starting" or refused - (tried := of_unit[-1].ts or 0.0) > UNIT_START_S:
+    if (
+        not of_unit
+        or of_unit[-1].kind != "unit.starting"
+        or refused - (tried := of_unit[-1].ts or 0.0) > START_REFUSAL_S
+    ):
         return None
     if of_unit[1:] and of_unit[-2].kind in ("unit.starting", "unit.started"):
         return None

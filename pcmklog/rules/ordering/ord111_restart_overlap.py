@@ -22,6 +22,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pcmklog.common.windows import LONGEST_SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
@@ -30,7 +31,6 @@ from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
-PATIENCE = 1800.0  # seconds: systemd's time limit for a stop of Pacemaker
 STOPS = ("pacemakerd.stopping", "corosync.unloading")
 STARTS = (
     "pacemakerd.invoked",
@@ -53,7 +53,7 @@ group by o.start
 """
 
 
-FRESH = 300.0  # seconds after a start in which a request to stop is an old one
+STALE_REQUEST_S = 300.0  # after a start, in which a request to stop is an old one
 
 
 class Overlap(NamedTuple):
@@ -94,7 +94,7 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
 
 def _find_latest_end(store: Store, stop: Event) -> float:
     """Return until when a line with the pid of a stopping process can be its own."""
-    return min((stop.ts or 0.0) + PATIENCE, find_pid_reuse(store, stop.node, stop.pid, stop.ts))
+    return min((stop.ts or 0.0) + LONGEST_SHUTDOWN_S, find_pid_reuse(store, stop.node, stop.pid, stop.ts))
 
 
 def _told(store: Store) -> Iterator[Finding]:
@@ -104,7 +104,7 @@ def _told(store: Store) -> Iterator[Finding]:
     for told in store.events("controller.stop_unexpected"):
         if told.node is None or told.ts is None or told.text.startswith("Ignoring"):
             continue
-        recent = _between(starts.get(told.node, []), told.ts - FRESH, told.ts)
+        recent = _between(starts.get(told.node, []), told.ts - STALE_REQUEST_S, told.ts)
         start = max(recent, key=lambda event: event.id, default=None)
         if start is None or _between(stops.get(told.node, []), start.ts or 0.0, told.ts):
             continue

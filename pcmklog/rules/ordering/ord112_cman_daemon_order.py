@@ -20,13 +20,13 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-SLACK = 1.0  # seconds: stamps of whole seconds
 DAEMONS = ("fenced", "dlm", "gfs", "clvmd")
 EARLY = Query(
     requires="fenced.started | dlm.started | gfs.started",
@@ -86,7 +86,7 @@ def cman_daemon_order(store: Store) -> Iterator[Finding]:
 
 def _early(store: Store) -> Iterator[Finding]:
     refusals = group_rows(store.rows(REFUSED, list(DAEMONS)), "node")
-    starts = store.rows(EARLY, SLACK, SLACK)
+    starts = store.rows(EARLY, ROUNDING_S, ROUNDING_S)
     faulty = [row for row in starts if row.cman is None or _failed_before_quorum(row, refusals.get(row.node, []))]
     for node, rows in group_rows(faulty, "node").items():
         first = rows[0]
@@ -128,7 +128,7 @@ def _refused(store: Store) -> Iterator[Finding]:
 
 
 def _left(store: Store) -> Iterator[Finding]:
-    for node, rows in group_rows(store.rows(LEFT, SLACK, list(DAEMONS)), "node").items():
+    for node, rows in group_rows(store.rows(LEFT, ROUNDING_S, list(DAEMONS)), "node").items():
         first = rows[0]
         yield Finding(
             node,

@@ -25,6 +25,7 @@ otherwise the network, sbd or a file system.
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S, ROUNDING_S
 from pcmklog.database.near import has_time_between, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
@@ -42,9 +43,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
 REFUSED = ("sbd.start_failed", "cman.start_blocked")
-EPISODE = 300.0  # seconds between refusals of one story
-BEFORE = 120.0  # seconds before it in which the real failure is looked for
-AT_ONCE_S = 1.0  # systemd fails a job together with the one that it requires
 FAILURES = """
 select id, node, ts, kind, fields->>'unit' as unit from event
 where kind in ('unit.start_failed', 'unit.failed', 'unit.timed_out', 'unit.main_exited', 'unit.control_exited',
@@ -72,7 +70,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
             continue
         known = groups.setdefault((event.node, name), [])
         last = known[-1][-1].ts or 0.0 if known else -inf
-        if event.ts - last < EPISODE and not starts.has(event.node, last, event.ts):
+        if event.ts - last < EPISODE_GAP_S and not starts.has(event.node, last, event.ts):
             known[-1].append(event)
         else:
             known.append([event])
@@ -80,7 +78,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
         yield from (_finding(store, node, name, group) for group in known)
     yield from report_masked_units(store)
     told = {node for node, _ in groups}
-    for node, group in split_episodes(store, store.events(*REFUSED), EPISODE):
+    for node, group in split_episodes(store, store.events(*REFUSED), EPISODE_GAP_S):
         if node not in told:
             yield _refused(node, group)
 
@@ -107,9 +105,9 @@ def _name(event: Event) -> str | None:
 
 def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     first, last = group[0], group[-1]
-    near = _failures(store).between([node], (first.ts or 0.0) - BEFORE, (last.ts or 0.0) + 1)
+    near = _failures(store).between([node], (first.ts or 0.0) - LEAD_UP_S, (last.ts or 0.0) + 1)
     refusals = sorted(event.ts or 0.0 for event in group)
-    needed = {row.unit for row in near if has_time_between(refusals, row.ts - AT_ONCE_S, row.ts + AT_ONCE_S)}
+    needed = {row.unit for row in near if has_time_between(refusals, row.ts - ROUNDING_S, row.ts + ROUNDING_S)}
     failures = [row for row in near if not row.unit or row.unit in needed or identify_unit(row.unit)][:20]
     units = listing(
         row.unit for row in failures if row.unit and row.kind != "unit.job_failed" and name.lower() not in row.unit
@@ -119,7 +117,9 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     why = f"{units} had failed" if units else "a unit that it needs had failed"
     advice = get_advice("ORD113", "other-unit") if is_foreign else ""
     at = first.ts or 0.0
-    blocker = None if units else find_blocker(store, node, [f"{name.lower()}.service"], at - AT_ONCE_S, at + AT_ONCE_S)
+    blocker = (
+        None if units else find_blocker(store, node, [f"{name.lower()}.service"], at - ROUNDING_S, at + ROUNDING_S)
+    )
     if blocker:
         why = f"{blocker.unit} {blocker.how}"
     elif all(row.kind == "unit.job_failed" for row in failures) and not is_excerpt(store):

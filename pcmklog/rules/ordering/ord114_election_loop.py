@@ -35,11 +35,11 @@ from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
-GAP = 150.0  # seconds between two elections of one loop; the election's time limit is 120
+ELECTION_LOOP_GAP_S = 150.0  # between two elections of one loop; an election's time limit is 120 s
 MANY = 4
-HELD = 60.0  # seconds of a single election
-LATEST = 1800.0  # seconds after which the log had a hole rather than the election
-BURST = 2.0  # seconds in which votes that cross make several elections of one
+LONG_ELECTION_S = 60.0  # from which a single election is reported
+LONGEST_ELECTION_S = 1800.0  # a longer one is more likely a gap in the log
+CROSSING_VOTES_S = 2.0  # in which votes that cross make one election look like several
 OWN = (
     "totem.membership_formed", "plugin.membership_stable", "quorum.members", "node.peer_left", "node.peer_joined",
     "totem.left_without_leave", "dc.another",
@@ -100,7 +100,7 @@ def _report_stalled_joins(store: Store) -> Iterator[Finding]:
         first = postponed.pop(event.node, None)
         if first is None or first.ts is None or first.fields["join"] == event.fields["join"]:
             continue
-        if HELD <= event.ts - first.ts <= LATEST + HELD:
+        if LONG_ELECTION_S <= event.ts - first.ts <= LONGEST_ELECTION_S + LONG_ELECTION_S:
             yield Finding(
                 event.node,
                 f"The DC postponed a join at {clock(first.ts)}, and this log excerpt shows no completed join for the "
@@ -118,10 +118,12 @@ def _loops(elections: list[Event], changes: list[list[float]], begun: list[float
     loop: list[Event] = []
     for event in elections:
         since = (event.ts or 0.0) - (loop[-1].ts or 0.0) if loop else 0.0
-        if since > GAP or (loop and bisect_left(begun, loop[-1].ts or 0.0) < bisect_left(begun, event.ts or 0.0)):
+        if since > ELECTION_LOOP_GAP_S or (
+            loop and bisect_left(begun, loop[-1].ts or 0.0) < bisect_left(begun, event.ts or 0.0)
+        ):
             yield loop
             loop = []
-        if loop and since < BURST:
+        if loop and since < CROSSING_VOTES_S:
             continue
         if not any(_near(times, event.ts or 0.0) for times in changes):
             loop.append(event)
@@ -152,7 +154,11 @@ def _held_up(node: str, states: list[Event]) -> Iterator[Finding]:
         if event.fields.get("to") != "S_ELECTION" or after.fields.get("from") != "S_ELECTION":
             continue
         took = (after.ts or 0.0) - (event.ts or 0.0)
-        if HELD <= took < LATEST and after.fields.get("to") not in ("S_STOPPING", "S_TERMINATE", "S_RECOVERY"):
+        if LONG_ELECTION_S <= took < LONGEST_ELECTION_S and after.fields.get("to") not in (
+            "S_STOPPING",
+            "S_TERMINATE",
+            "S_RECOVERY",
+        ):
             yield Finding(
                 node,
                 f"The DC election on {node} at {clock(event.ts)} took {duration(took)}.",

@@ -16,13 +16,12 @@ timeout, the node is fenced.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import MOVE_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
-
-MOVE_S = 120.0  # a start that follows the unmount so soon has waited for it
 
 
 @rule("ORD115", "unmount-held", "warning", reads=("agent.unmounted",))

@@ -18,11 +18,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.membership.isolation import SLACK_S, find_isolation, find_last_membership
+from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.nodes.run_index import find_last_run, list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
@@ -55,8 +56,8 @@ def quorum_delayed(store: Store) -> Iterator[Finding]:
 
 def _report_isolation(store: Store, finding: Finding, run: Row) -> Finding | None:
     """Return the finding as a warning if the node did not find peers that ran all the while, and then joined."""
-    isolation = find_isolation(store, run.node, run.gained - SLACK_S) if run.gained - run.began >= ALONE_S else None
-    if isolation is None or find_last_membership(store, run.node, run.gained + SLACK_S) < run.began:
+    isolation = find_isolation(store, run.node, run.gained - ROUNDING_S) if run.gained - run.began >= ALONE_S else None
+    if isolation is None or find_last_membership(store, run.node, run.gained + ROUNDING_S) < run.began:
         return None
     others = filter(None, (find_last_run(store, peer, "messaging", run.gained) for peer in isolation.peers))
     if not (peers := [other.node for other in others if coalesce(other.began, -inf) <= run.began]):

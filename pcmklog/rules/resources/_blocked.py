@@ -5,13 +5,14 @@ from datetime import UTC, datetime
 from math import ceil, inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import MONITOR_DELAY_S, SAME_MOMENT_S
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_placement
-from pcmklog.state.resources.blocked import DISPLACED, SLACK_S, Blockage, list_left_stopped, was_lost
+from pcmklog.state.resources.blocked import DISPLACED, Blockage, list_left_stopped, was_lost
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
 from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths, list_abandoned_units
@@ -24,8 +25,7 @@ if TYPE_CHECKING:
 NAMED = 4
 MAX_ROOTS = 3  # in a title, and steps in the advice
 MAX_PROOFS = 8
-NOTICED_S = 300.0  # from the death of a service to a monitor that still runs
-EXIT_S = 120.0  # from the end of a unit's main process to its failure, in which systemd kills the rest
+UNIT_KILL_S = 120.0  # from the end of a unit's main process to its failure, in which systemd kills the rest
 PHRASES = {
     **dict.fromkeys(("ban", "rule", "anti-colocation"), "the constraint {subject}"),
     "shutdown-lock": "the cluster property shutdown-lock", "ticket": "the state of ticket {subject}",
@@ -65,7 +65,7 @@ def find_attribute_change(store: Store, blockage: Blockage) -> Assignment | None
     for reason in (one for one in blockage.roots if one.node and one not in blockage.later):
         names = [f"master-{reason.resource}"] if reason.kind == "no-promotion-score" else [*reason.attributes]
         if blockage.at is not None:
-            found += (find_last_change(store, name, reason.node or "", blockage.at + SLACK_S) for name in names)
+            found += (find_last_change(store, name, reason.node or "", blockage.at + SAME_MOMENT_S) for name in names)
     return max(filter(None, found), key=get_time, default=None)
 
 
@@ -206,10 +206,10 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
 def _list_last_lines(store: Store, end: Row) -> list[int]:
     """Return the line of a unit's end, after that of its main process if there is one."""
     exits = (one for one in store.events("unit.main_exited", node=end.node) if one.fields.get("unit") == end.unit)
-    return [*[one.id for one in exits if -1 < end.ts - (one.ts or 0) < EXIT_S][-1:], end.id]
+    return [*[one.id for one in exits if -1 < end.ts - (one.ts or 0) < UNIT_KILL_S][-1:], end.id]
 
 
 def _was_noticed(store: Store, death: UnitDeath) -> bool:
     place = death.resource, death.failed.node
     own = (one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == place)
-    return any(abs((one.ts or inf) - death.failed.ts) <= NOTICED_S for one in own)
+    return any(abs((one.ts or inf) - death.failed.ts) <= MONITOR_DELAY_S for one in own)

@@ -9,12 +9,12 @@ from typing import NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import EPISODE_GAP_S, PROBATION_S, SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.engine.periods import LEAD_S
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.rules.resources._outcomes import Outcome, describe_outcomes
 from pcmklog.state.disruptions import find_disruptions
@@ -45,8 +45,6 @@ READS = (
     "agent.complained",
     "rgmanager.service_relocating",
 )
-EPISODE = 300.0  # seconds without a further failure that end an episode
-HEALTHY_S = 30.0  # a resource that fails sooner after its recovery has hardly passed a monitor
 NAMED = 3  # resources that a title names
 LONGEST = 160  # characters of a reason in a title: as many as are kept of an agent's line
 LONGEST_OF_TWO = 80
@@ -302,7 +300,7 @@ def _short(reason: str, most: int = LONGEST) -> str:
 
 
 def _is_same_episode(last: Failure, failure: Failure) -> bool:
-    is_near = failure.ts is None or last.ts is None or failure.ts - last.ts < EPISODE
+    is_near = failure.ts is None or last.ts is None or failure.ts - last.ts < EPISODE_GAP_S
     return is_near and last.is_before_logs == failure.is_before_logs
 
 
@@ -334,5 +332,7 @@ def _split_series(store: Store, series: Sequence[Failure]) -> Sequence[Sequence[
     """Split failures where the cluster had recovered; one that is declared to a calm cluster is always new."""
     disruptions = find_disruptions(store)
     if series[0].task != DECLARED:
-        return disruptions.split_repeats(series, lambda failure: failure.ts, HEALTHY_S)
-    return split_runs(series, lambda _, failure: failure.ts is None or not disruptions.is_calm(failure.ts - LEAD_S))
+        return disruptions.split_repeats(series, lambda failure: failure.ts, PROBATION_S)
+    return split_runs(
+        series, lambda _, failure: failure.ts is None or not disruptions.is_calm(failure.ts - SAME_MOMENT_S)
+    )

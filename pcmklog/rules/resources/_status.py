@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import (
     CONFIDENCE,
     FIRST,
@@ -16,7 +17,6 @@ from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.resources._operations import (
-    EPISODE,
     PLACES,
     PROBED,
     SLOW_STOP,
@@ -63,7 +63,7 @@ def failed_operations(store: Store, wanted: Callable[[Stated], bool]) -> Iterato
             (node, DECLARED if is_declared(fact) else fact.action, is_left_to_logs(store, fact)), []
         )
         last = episodes[-1][-1].ts if episodes else None
-        if episodes and (fact.ts is None or last is None or fact.ts - last < EPISODE):
+        if episodes and (fact.ts is None or last is None or fact.ts - last < EPISODE_GAP_S):
             episodes[-1].append(fact)
         else:
             episodes.append([fact])

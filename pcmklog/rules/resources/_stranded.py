@@ -2,9 +2,10 @@
 
 from math import inf
 
+from pcmklog.common.windows import LEFT_DOWN_S
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.state.resources.stranded import MIN_OUTAGE_S, Obstacle, Stranding, Trigger
+from pcmklog.state.resources.stranded import Obstacle, Stranding, Trigger
 from pcmklog.words import clock, list_first, listing
 
 MAX_NAMED = 4
@@ -29,7 +30,7 @@ def report_stranding(stranding: Stranding) -> Finding:
     """Return the finding, with the steps that give the services a node."""
     first = stranding.outages[0]
     resources = tuple(dict.fromkeys(row.resource for row in stranding.outages))
-    moved = {row.resource for row in stranding.outages if (row.ended or inf) - row.began < MIN_OUTAGE_S}
+    moved = {row.resource for row in stranding.outages if (row.ended or inf) - row.began < LEFT_DOWN_S}
     left = [name for name in resources if stranding.until or name not in moved]
     nodes = {kind: [one.node for one in stranding.spares if one.obstacle == kind] for kind in OBSTACLES}
     obstacles = [OBSTACLES[kind].format(nodes=listing(own)) for kind, own in nodes.items() if own]

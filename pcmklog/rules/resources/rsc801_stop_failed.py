@@ -31,7 +31,7 @@ from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS
 from pcmklog.store import Store
 
-SOON = 10.0  # seconds in which the scheduler reacts
+STOP_TO_FENCING_PLAN_S = 10.0  # from a failed stop to the plan to fence the node
 
 
 @rule("RSC801", "stop-failed", "critical", reads=READS)
@@ -45,7 +45,7 @@ def stop_failed(store: Store) -> Iterator[Finding]:
     planned = TimeIndex.with_undated(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in group_episodes(store, lambda failure: failure.task == "stop"):
         found, at = advise_on_denial(store, episode.finding()), episode.at or 0.0
-        if planned.has(episode.node, at, at + SOON):
+        if planned.has(episode.node, at, at + STOP_TO_FENCING_PLAN_S):
             then = "The node was due to be fenced, but the logs do not show the result"
             found = replace(found, title=f"{found.title.rstrip('.')}. {then}.")
         yield found

@@ -19,6 +19,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Event, Finding
@@ -33,8 +34,6 @@ from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing
 
-REACTION_S = 120.0  # from a failure to the calculation that it causes
-SLACK_S = 2.0
 FAIL_COUNT = "fail-count-"
 
 
@@ -79,7 +78,7 @@ def _list_bans(store: Store) -> Iterator[Row]:
     for event in store.events("resource.banned"):
         if node := event.fields.get("node"):
             place = f"{node} {strip_instance(event.fields.get('rsc', ''))}"
-            failure = failures.last(place, coalesce(event.ts, inf) + SLACK_S)
+            failure = failures.last(place, coalesce(event.ts, inf) + SAME_MOMENT_S)
             groups.setdefault((node, periods.locate(failure.ts) if failure else None), []).append(event)
     for (node, _), events in groups.items():
         times = [event.ts for event in events if event.ts is not None]
@@ -108,7 +107,9 @@ def _was_just_cleared(store: Store, row: Row) -> bool:
     if row.first is None or not row.resources:
         return False
     changes = [_index_fail_counts(store).last(f"{row.node} {strip_instance(name)}", row.last) for name in row.resources]
-    return all(one is not None and one.is_cleared and row.last - SLACK_S <= one.ts <= row.first for one in changes)
+    return all(
+        one is not None and one.is_cleared and row.last - SAME_MOMENT_S <= one.ts <= row.first for one in changes
+    )
 
 
 @once
@@ -126,7 +127,10 @@ def _is_fatal(store: Store, row: Row) -> bool:
     if row.first is None or not row.resources:
         return False
     fatal = _index_fatal_failures(store)
-    return all(fatal.has(strip_instance(name), row.first - SLACK_S, row.first + REACTION_S) for name in row.resources)
+    return all(
+        fatal.has(strip_instance(name), row.first - SAME_MOMENT_S, row.first + SLOW_REACTION_S)
+        for name in row.resources
+    )
 
 
 @once
@@ -142,7 +146,7 @@ def _describe_time(row: Row, failures: Sequence[Failure]) -> str:
     if row.all_banned is not None and row.all_banned - row.first >= 1:
         return f"at or before {clock(row.all_banned)}"
     logged = (one.ts or 0.0 for one in failures if not one.is_before_logs)
-    is_new = row.first is None or any(abs(row.first - ts) <= REACTION_S for ts in logged)
+    is_new = row.first is None or any(abs(row.first - ts) <= SLOW_REACTION_S for ts in logged)
     return f"{'at' if is_new else 'at or before'} {clock(row.first)}"
 
 
@@ -158,6 +162,6 @@ def _find_clearing(store: Store, row: Row) -> FencingRow | None:
     if row.first is None:
         return None
     done = (one for one in read_fencings(store) if one.target == row.node and one.is_done and one.notified)
-    prompt = (one for one in done if abs(coalesce(one.wanted, inf) - row.first) <= REACTION_S)
+    prompt = (one for one in done if abs(coalesce(one.wanted, inf) - row.first) <= SLOW_REACTION_S)
     prompt = (one for one in prompt if not find_disruptions(store).was_mended(row.first, row.first, by=one.wanted or 0))
-    return next((one for one in prompt if row.last <= (one.notified or 0.0) + SLACK_S), None)
+    return next((one for one in prompt if row.last <= (one.notified or 0.0) + SAME_MOMENT_S), None)

@@ -28,19 +28,18 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
-from pcmklog.state.resources.occupancy import find_double_starts
+from pcmklog.state.resources.occupancy import QUORUM_LOSS_STOPS_S, find_double_starts
 from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
-EPISODE = 60.0  # seconds: one probe of a node that came back finds its resources one after the other
-BRIEF = 15.0  # seconds in which a side that lost quorum stops its resources
 TOLD = Query(
     requires="resource.active_twice",
     sql="""
@@ -74,7 +73,7 @@ order by t.n, e.kind desc, e.ts, e.id
 def active_on_two_nodes(store: Store) -> Iterator[Finding]:
     """Report resources that were active on two nodes; what the schedulers say within a minute is one finding."""
     rows = store.rows(TOLD)
-    groups = split_runs(rows, lambda last, row: row.ts is None or last.ts is None or row.ts - last.ts < EPISODE)
+    groups = split_runs(rows, lambda last, row: row.ts is None or last.ts is None or row.ts - last.ts < BURST_GAP_S)
     probes = _probes(store, groups)
     # Without a probe, "might be active" proves nothing; the results of operations may.
     certain = {n: one for n, one in enumerate(groups) if n in probes or any(row.rsc and not row.maybe for row in one)}
@@ -136,13 +135,16 @@ def _proved(store: Store, told: list[tuple[float, float]]) -> Iterator[Finding]:
     pairs: dict[tuple[str, ...], list[Breach]] = {}
     for breach in list_breaches(store, "once-active"):
         at = breach.ts or 0.0
-        if not any(first - EPISODE <= at <= last + EPISODE for first, last in told):
+        if not any(first - BURST_GAP_S <= at <= last + BURST_GAP_S for first, last in told):
             pairs.setdefault(tuple(breach.nodes), []).append(breach)
     started = {(*one.events,): one.resource for one in find_double_starts(store)[0]} if pairs else {}
     for nodes, group in pairs.items():
         resources = tuple(dict.fromkeys(started[(*breach.events,)] for breach in group))
         ends = [breach.until for breach in group]
-        brief = all(until is not None and until - (b.ts or 0.0) <= BRIEF for until, b in zip(ends, group, strict=True))
+        brief = all(
+            until is not None and until - (b.ts or 0.0) <= QUORUM_LOSS_STOPS_S
+            for until, b in zip(ends, group, strict=True)
+        )
         since, end = clock(group[0].ts), None if None in ends else max(filter(None, ends))
         span = f"since {since}" if end is None else f"for {duration(end - (group[0].ts or end))} from {since}"
         yield Finding(
@@ -167,7 +169,7 @@ def _named(resources: Iterable[str]) -> dict[str, str]:
 
 def _owned_twice(store: Store) -> Iterator[Finding]:
     """What Heartbeat says when both nodes claim the same resources."""
-    for node, lines in group_episodes(store.events("heartbeat.resources_owned_twice"), EPISODE):
+    for node, lines in group_episodes(store.events("heartbeat.resources_owned_twice"), BURST_GAP_S):
         yield Finding(
             None,
             f"Both nodes held the same resource groups at {clock(lines[0].ts)}, according to {node}.",

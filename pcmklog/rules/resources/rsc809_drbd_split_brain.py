@@ -20,6 +20,7 @@ lost when it is started again.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -27,7 +28,6 @@ from pcmklog.rules.resources._drbd import name_volume
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-EPISODE = 300.0  # seconds in which both sides notice, and try again
 TOLD = Query(
     requires="drbd.*",
     sql="""
@@ -62,7 +62,7 @@ def drbd_split_brain(store: Store) -> Iterator[Finding]:
 
 
 def _near(group: list[Row], row: Row) -> bool:
-    return row.ts is None or group[0].ts is None or bool(abs(row.ts - group[0].ts) < EPISODE)
+    return row.ts is None or group[0].ts is None or bool(abs(row.ts - group[0].ts) < EPISODE_GAP_S)
 
 
 def _finding(name: str, episode: list[Row]) -> Finding:

@@ -40,6 +40,7 @@ The service is down, and the cluster does not start it by itself.
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import AFTERMATH_S
 from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
@@ -58,7 +59,7 @@ from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockag
 from pcmklog.state.resources.cluster_stops import find_cluster_stops
 from pcmklog.state.resources.evictions import find_evictions
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.unrestarted import REACTION_S, list_unrestarted
+from pcmklog.state.resources.unrestarted import CHANGE_TO_STOP_S, list_unrestarted
 from pcmklog.state.status.status_facts import (
     Stated,
     are_simultaneous,
@@ -66,7 +67,7 @@ from pcmklog.state.status.status_facts import (
     has_dated_logs,
     list_status_facts,
 )
-from pcmklog.state.unexplained import AFTER_FAULT_S, find_unrequested_outages
+from pcmklog.state.unexplained import find_unrequested_outages
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -132,7 +133,7 @@ def _report_dropped(store: Store) -> Iterator[Finding]:
 def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
     if rows := [row for row in list_unrestarted(store) if row.resource not in told]:
         names = [*dict.fromkeys(row.parent or row.resource for row in rows)]
-        changes = [one for one in read_changes(store) if 0 <= rows[0].began + 1 - one.ts <= REACTION_S]
+        changes = [one for one in read_changes(store) if 0 <= rows[0].began + 1 - one.ts <= CHANGE_TO_STOP_S]
         is_standby = any(
             (value.owner, value.name) == (rows[0].source, "standby") for one in changes for value in one.values
         )
@@ -158,7 +159,7 @@ def _report_unrequested(store: Store) -> Iterator[Finding]:
         finding = Finding(
             None,
             f"The cluster stopped {first.parent or first.resource} on {first.source} at {clock(first.began)}, "
-            f"although the logs show no failure, command or change in the {AFTER_FAULT_S / 60:g} minutes before.",
+            f"although the logs show no failure, command or change in the {AFTERMATH_S / 60:g} minutes before.",
             at=first.began,
             until=max(ends) if len(ends) == len(rows) else None,
             evidence=tuple(row.began_event for row in rows if row.began_event is not None),

@@ -17,6 +17,7 @@ until a site has the ticket again.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import BURST_GAP_S, LEAD_UP_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -24,17 +25,14 @@ from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-EPISODE = 60.0
-BEFORE = 120.0  # seconds in which the requests went unanswered
-
 
 @rule("RSC811", "ticket-lost", "error", reads=("ticket.lost", "ticket.granted"))
 def ticket_lost(store: Store) -> Iterator[Finding]:
     """Report lost tickets; what one node logs within a minute is one finding."""
     alone = list(store.events("ticket.not_answered"))
-    for node, lost in split_episodes(store, store.events("ticket.lost"), EPISODE):
+    for node, lost in split_episodes(store, store.events("ticket.lost"), BURST_GAP_S):
         at = lost[0].ts
-        before = [e.id for e in alone if e.node == node and e.ts and at and at - BEFORE <= e.ts <= at]
+        before = [e.id for e in alone if e.node == node and e.ts and at and at - LEAD_UP_S <= e.ts <= at]
         taken = any("live at" in event.text or "granted to" in event.text for event in lost)
         why = "another site had it" if taken else "booth could not reach a majority of its members"
         tickets = listing(event.fields["ticket"] for event in lost)

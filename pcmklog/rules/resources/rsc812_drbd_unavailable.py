@@ -26,6 +26,7 @@ become read-only, and services on it hang or stop. Without its local disk a node
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -36,8 +37,7 @@ from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
-EPISODE = 300.0  # seconds without a further word that end an episode
-ORDERLY = 10.0  # seconds in which a resource that is taken down says so
+DRBD_DOWN_S = 10.0  # in which a resource that is taken down logs that
 ALONE = "Until the nodes are connected again, changes are written on one of them only."
 LOST = ("drbd.quorum_lost", "drbd.disk_failed", "drbd.no_data")
 COPY_STATES = {
@@ -60,10 +60,10 @@ def drbd_unavailable(store: Store) -> Iterator[Finding]:
     groups: dict[tuple[str | None, str, bool], list[list[Event]]] = {}
     for event in store.events(*LOST):
         name, quorum = name_volume(event.fields.get("device", "")), event.kind == "drbd.quorum_lost"
-        if quorum and any(_same(event, other, name) and _near(event, other, ORDERLY) for other in down):
+        if quorum and any(_same(event, other, name) and _near(event, other, DRBD_DOWN_S) for other in down):
             continue
         mine = groups.setdefault((event.node, name, quorum), [])
-        if mine and _near(mine[-1][-1], event, EPISODE):
+        if mine and _near(mine[-1][-1], event, EPISODE_GAP_S):
             mine[-1].append(event)
         else:
             mine.append([event])
@@ -109,7 +109,9 @@ def _connections(store: Store) -> Iterator[Finding]:
     groups: dict[tuple[str | None, str], list[Event]] = {}
     for event in store.events("drbd.connection", "drbd.refused"):
         name = name_volume(event.fields.get("device", ""))
-        told = any(_same(event, other, name) and _near(event, other, EPISODE) for other in parted)  # that tells more
+        told = any(
+            _same(event, other, name) and _near(event, other, EPISODE_GAP_S) for other in parted
+        )  # that tells more
         told |= event.id in diverged
         if not told and (event.kind == "drbd.refused" or {event.fields.get("from"), event.fields.get("to")} & BROKEN):
             groups.setdefault((event.node, name), []).append(event)

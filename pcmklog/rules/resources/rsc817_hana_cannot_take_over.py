@@ -37,7 +37,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
-LONG_S = 900.0
+LONG_LAPSE_S = 900.0  # a shorter time without a possible takeover is normal after a restart
 LAGGING = ("hook-differs", "no-score")  # the poll and the score follow the hook within a monitor's interval
 STATES = {
     "not-in-sync": "the replication was not in sync",
@@ -122,7 +122,7 @@ def _find_barrier(lapse: Lapse, failure: Failure) -> Obstacle | None:
 
 def _is_fault(lapse: Lapse, end: float | None) -> bool:
     until = lapse.until if lapse.is_over else end
-    is_long = lapse.since is not None and until is not None and until - lapse.since >= LONG_S
+    is_long = lapse.since is not None and until is not None and until - lapse.since >= LONG_LAPSE_S
     if lapse.is_over:
         return is_long and not lapse.is_restart and lapse.is_begin_seen
     if lapse.shown_by or is_long or any(one.readings[0].value == "WAITING4REG" for _, one in lapse.history):

@@ -27,7 +27,9 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
-BRIEF_S, CONNECTING_S, CATCHING_UP_S = 10.0, 20.0, 900.0
+CATCHING_UP_S = 900.0
+SECONDARY_CONNECT_S = 20.0  # that a restarted secondary needs to connect
+MIN_HARMLESS_LAG_S = 10.0  # a shorter lag that did no harm is not reported
 
 
 @rule("RSC818", "secondary-behind", "error")
@@ -36,7 +38,13 @@ def secondary_behind(store: Store) -> Iterator[Finding]:
     for lag in (one for one in list_lags(store) if index_databases(store)[one.resource].software.provides != "hana"):
         seconds = (lag.until or find_coverage(store).find_end() or lag.since) - lag.since
         is_harmful = lag.until is None or lag.has_outlasted_primary
-        least_s = (CONNECTING_S if is_harmful else CATCHING_UP_S) if lag.is_restart else 0.0 if is_harmful else BRIEF_S
+        least_s = (
+            (SECONDARY_CONNECT_S if is_harmful else CATCHING_UP_S)
+            if lag.is_restart
+            else 0.0
+            if is_harmful
+            else MIN_HARMLESS_LAG_S
+        )
         if seconds >= least_s or (lag.first.is_late and lag.until is None and not lag.is_restart):
             yield _report(lag, is_harmful=is_harmful)
 

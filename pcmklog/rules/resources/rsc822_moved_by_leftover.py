@@ -18,12 +18,12 @@ interrupts the service again whenever the preferred node returns.
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.placement.history import Input, find_input, load_cib, load_placement
-from pcmklog.state.resources.outage_reasons import SLACK_S
 from pcmklog.state.resources.tables import MOVES, Outage, date_by_request, group_by_service, list_outages, list_runs
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -40,7 +40,7 @@ def moved_by_leftover(store: Store) -> Iterator[Finding]:
     moves = (row for row in list_outages(store) if row.reason in MOVES and row.target and not row.is_partial)
     for outages in group_by_service(moves):
         first = date_by_request(outages[0])
-        current = find_input(store, first.began + SLACK_S) or find_input(store)
+        current = find_input(store, first.began + ROUNDING_S) or find_input(store)
         constraint = _find_constraint(store, current, outages)
         if not (current and constraint) or _had_to_leave(store, current, first):
             continue

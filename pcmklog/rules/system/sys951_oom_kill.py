@@ -26,6 +26,7 @@ process was killed, monitors and the token may have timed out in the minutes bef
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
@@ -37,7 +38,6 @@ from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing, times
 
-EPISODE = 60.0
 MAX_SEARCHED = 20  # of so many findings, the latest, the table of tasks is read
 MAX_HOLDERS = 3
 STARTERS = {"cron": "cron", "anacron": "anacron"}
@@ -55,7 +55,7 @@ KINDS = ("kernel.oom_killed", "kernel.oom_invoked", "unit.oom_killed")
 @rule("SYS951", "oom-kill", "critical", reads=(*KINDS, "kernel.booted", "unit.started"))
 def oom_kill(store: Store) -> Iterator[Finding]:
     """Report processes killed for lack of memory; a node's kills in close succession are one finding."""
-    episodes = split_episodes(store, fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE)
+    episodes = split_episodes(store, fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), BURST_GAP_S)
     found = [_finding(node, [e for e in group if e.kind != "kernel.oom_invoked"], group) for node, group in episodes]
     found.sort(key=lambda one: (not one.variant, one.at or 0.0))
     yield from found[:-MAX_SEARCHED]
@@ -120,7 +120,7 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
 def _is_echo(kernel: TimeIndex, event: Event) -> bool:
     """Whether systemd names the unit of a process that the kernel has just killed, or later the slice above it."""
     at = event.ts or 0.0
-    lag = EPISODE if event.fields.get("unit", "").endswith(".slice") else 2
+    lag = BURST_GAP_S if event.fields.get("unit", "").endswith(".slice") else 2
     return event.kind == "unit.oom_killed" and kernel.has(event.node or "", at - lag, at + 2)
 
 

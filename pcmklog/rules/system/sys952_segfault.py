@@ -21,6 +21,7 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 from collections.abc import Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -30,8 +31,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 MANY_PROGRAMS = 3  # two may well misuse the C library each in its own way
-BURST_S = 60.0
-EPISODE_S = 3600.0
+CRASH_EPISODE_S = 3600.0  # without a crash of the same program, after which a crash is a new finding
 MAX_LOOKUPS = 200
 LIBRARY = compile_lazily(r"[\w.+-]+\.so[\d.]*")
 OTHER = "The cluster itself is not affected, unless one of its resources needs this program."
@@ -49,7 +49,9 @@ def segfault(store: Store) -> Iterator[Finding]:
     for event in crashes:
         if event.id not in told:
             by_program.setdefault(_name_program(event), []).append(event)
-    for node, group in (episode for events in by_program.values() for episode in group_episodes(events, EPISODE_S)):
+    for node, group in (
+        episode for events in by_program.values() for episode in group_episodes(events, CRASH_EPISODE_S)
+    ):
         program = _name_program(group[0])
         count = f" {times(len(group))}, first" if len(group) > 1 else ""
         ours = _is_ours(program)
@@ -79,7 +81,7 @@ def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[
         if library := LIBRARY.match(where):
             by_library.setdefault(library[0], []).append(event)
     for name, events in by_library.items():
-        for _, group in group_episodes(events, BURST_S):
+        for _, group in group_episodes(events, BURST_GAP_S):
             if len({_name_program(event) for event in group}) >= MANY_PROGRAMS:
                 yield name, group
 

@@ -18,6 +18,7 @@ the CIB and sbd, and a stuck CPU pauses Corosync.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import KERNEL_REPEAT_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -28,13 +29,12 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
 STUCK = "While a CPU is stuck, Corosync may miss its token, and the node may be fenced."
-EPISODE = 600.0  # seconds; the kernel looks every 120 s
 
 
 @rule("SYS954", "hung-task", "warning", reads=("kernel.hung_task", "kernel.booted"))
 def hung_task(store: Store) -> Iterator[Finding]:
     """Report blocked processes and stuck CPUs; a node's kernel messages within minutes are one finding."""
-    for node, group in split_episodes(store, fill_in_times(store.events("kernel.hung_task")), EPISODE):
+    for node, group in split_episodes(store, fill_in_times(store.events("kernel.hung_task")), KERNEL_REPEAT_S):
         names = listing(event.fields["program"] for event in group if event.fields.get("program"))
         first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         again = f" ({times(len(group))})" if len(group) > 1 else ""

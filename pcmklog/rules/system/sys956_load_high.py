@@ -20,6 +20,7 @@ Recovery takes longer: above the threshold the controller runs fewer operations 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
@@ -30,8 +31,8 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, day, times
 
 STARVING_LOAD = 10.0  # Pacemaker calls a load of 1 high on one CPU, which keeps no process waiting for seconds
-BEFORE_S, SLACK_S = 60.0, 2.0
-SAME_PERIOD_S = 120.0  # a peak that comes later than this after the first message gets a time of its own
+LOAD_BEFORE_PAUSE_S = 60.0  # before a pause, in which a high load can explain the pause
+LOAD_PEAK_S = 120.0  # a peak that comes later than this after the first message gets a time of its own
 QUERY = Query(
     requires="system.load_high",
     sql="""
@@ -51,7 +52,9 @@ def load_high(store: Store) -> Iterator[Finding]:
     for pause in find_pauses(store) if rows else ():
         if pause.ended is None or pause.is_short or pause.extent in ("machine", "all-silent"):
             continue
-        if before := starving.between([pause.node], pause.ended - pause.seconds - BEFORE_S, pause.ended - SLACK_S):
+        if before := starving.between(
+            [pause.node], pause.ended - pause.seconds - LOAD_BEFORE_PAUSE_S, pause.ended - SAME_MOMENT_S
+        ):
             told.update(row.id for row in before)
             found, first = _report_loads(before, ", and Corosync was paused"), pause.events[0]
             yield replace(found, severity="warning", until=pause.ended, evidence=(*found.evidence, first.id))
@@ -61,7 +64,7 @@ def load_high(store: Store) -> Iterator[Finding]:
 def _report_loads(rows: Sequence[Row], effect: str = "") -> Finding:
     first, last, peak = rows[0], rows[-1], max(rows, key=lambda row: row.load)
     count = f" ({times(len(rows))})" if len(rows) > 1 else ""
-    if peak.ts - first.ts > SAME_PERIOD_S:
+    if peak.ts - first.ts > LOAD_PEAK_S:
         date = f" on {day(first.ts)}" if day(first.ts) != day(peak.ts) else ""
         what = f"on {first.node} at {clock(first.ts)}{date}{count}, and reached {peak.load:.1f} at {clock(peak.ts)}"
     else:

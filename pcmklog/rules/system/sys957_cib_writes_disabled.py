@@ -25,7 +25,7 @@ from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-BEFORE = 10.0
+FAILED_WRITE_S = 10.0  # from a failed write of the CIB to the line that disables further writes
 READ_ONLY = "Read-only file system"
 
 
@@ -45,7 +45,7 @@ def cib_writes_disabled(store: Store) -> Iterator[Finding]:
             told.setdefault((event.node, event.pid, reused), []).append(event)
     for (node, *_), group in told.items():
         first = group[0]
-        before = [e for e in failed if e.node == node and -BEFORE <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
+        before = [e for e in failed if e.node == node and -FAILED_WRITE_S <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
         reason = f": {first.fields['reason']}" if first.fields.get("reason") else ""
         refused = [event for event in before if READ_ONLY in event.text][:1]
         reason = f": {READ_ONLY}" if refused else reason

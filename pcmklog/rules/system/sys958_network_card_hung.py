@@ -19,6 +19,7 @@ cut off from the others, loses quorum and is fenced.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import KERNEL_REPEAT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -28,7 +29,6 @@ from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing, times
 
-EPISODE = 600.0
 UNNAMED = "an unnamed node"
 NOTICED = Query(
     requires="knet.link_down | totem.token_lost | rrp.ring_faulty | totem.interface_down | totem.retransmit",
@@ -43,7 +43,9 @@ _noticed = index_by_time(NOTICED)
 @rule("SYS958", "network-card-hung", "error", reads=("kernel.nic_hung", "kernel.booted"))
 def network_card_hung(store: Store) -> Iterator[Finding]:
     """Report network cards that hung or were reset; a node's kernel messages within minutes are one finding."""
-    for node, group in group_episodes(fill_in_node(fill_in_times(store.events("kernel.nic_hung")), UNNAMED), EPISODE):
+    for node, group in group_episodes(
+        fill_in_node(fill_in_times(store.events("kernel.nic_hung")), UNNAMED), KERNEL_REPEAT_S
+    ):
         first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         cards = listing(event.fields["interface"] for event in group if event.fields.get("interface"))
         after = _noticed(store).between([node], first - 5, last + 60) if first is not None and last is not None else []

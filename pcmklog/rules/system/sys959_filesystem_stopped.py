@@ -24,6 +24,7 @@ file system that was withdrawn cannot be used on that node until the node restar
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -33,10 +34,9 @@ from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-EPISODE = 300.0
 UNNAMED = "an unnamed node"
 ERROR = "kernel.filesystem_failed"
-BEFORE = 60.0  # seconds from an I/O error to what it led to
+IO_ERROR_EFFECT_S = 60.0  # from an I/O error to its effect
 KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
 JOURNAL_INODE = compile_lazily(r"(?<!^dm)-8$")  # ext4's journal on sda is called sda-8
 
@@ -45,11 +45,11 @@ JOURNAL_INODE = compile_lazily(r"(?<!^dm)-8$")  # ext4's journal on sda is calle
 def filesystem_stopped(store: Store) -> Iterator[Finding]:
     """Report file systems that the kernel stopped or found damaged; a node's lines within minutes are one finding."""
     told = list(fill_in_node(fill_in_times(store.events(*KINDS, "kernel.io_error")), UNNAMED))
-    for node, group in split_episodes(store, (event for event in told if event.kind in KINDS), EPISODE):
+    for node, group in split_episodes(store, (event for event in told if event.kind in KINDS), EPISODE_GAP_S):
         stopped = [event for event in group if event.kind != ERROR]
         first, last = group[0].ts or 0.0, group[-1].ts or 0.0
         others = (event for event in told if event.kind in (ERROR, "kernel.io_error") and event.node == node)
-        errors = [event for event in others if first - BEFORE <= (event.ts or 0.0) <= last]
+        errors = [event for event in others if first - IO_ERROR_EFFECT_S <= (event.ts or 0.0) <= last]
         where = "" if node == UNNAMED else f" on {node}"
         did = "stopped" if stopped else "found errors in"
         stopped = stopped or group

@@ -25,6 +25,7 @@ process are never released, so that file systems, DRBD or DLM may hang until the
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -39,7 +40,6 @@ from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-EPISODE = 60.0  # seconds: one crash is told in many lines, and a panic may follow an oops
 UNNAMED = "an unnamed node"
 ADDRESS = compile_lazily(r"(?:,| at|:| for)? (?:virtual |address:? )*(?:0x)?[0-9a-f]{4,16}(?: \[#\d+\].*)?$")
 PANIC = "Kernel panic - not syncing: "
@@ -111,7 +111,7 @@ def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[
     for event in events:
         by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
     for own in by_dump.values():
-        yield from split_episodes(store, fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
+        yield from split_episodes(store, fill_in_node(fill_in_times(own), UNNAMED), BURST_GAP_S)
 
 
 def _place_panic(store: Store, panic: Event) -> Placement:

@@ -28,6 +28,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import KERNEL_REPEAT_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -39,7 +40,6 @@ from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, shorten_at_character, times
 
-EPISODE = 600.0
 UNNAMED = "an unnamed node"
 LONGEST = 111
 IO, SERVER, PATH, BACK, LEFT = (
@@ -63,7 +63,7 @@ def storage_failed(store: Store) -> Iterator[Finding]:
         if _counts(event)
     ]
     sbd = {row.disk.removeprefix("/dev/") for row in store.rows(SBD)} if told else set()
-    for node, group in split_episodes(store, told, EPISODE):
+    for node, group in split_episodes(store, told, KERNEL_REPEAT_S):
         lost = [event for event in group if event.kind in LOST and event.fields.get("device") not in sbd]
         if lost and not (any(event.kind in TOLD_BY for event in group) and all(event.kind == IO for event in lost)):
             found = _finding(node, lost, group, measure_extent(store, node, (event.ts for event in lost)))

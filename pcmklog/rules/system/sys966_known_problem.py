@@ -17,6 +17,7 @@ import re
 from collections.abc import Container, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
@@ -25,7 +26,7 @@ from pcmklog.parsers.software.meanings import LineMeaning, list_meanings, read_s
 from pcmklog.parsers.status import debug_start
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
-from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
+from pcmklog.rules.engine.lines import CONFIDENCE, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.copied_errors import choose_copied_error

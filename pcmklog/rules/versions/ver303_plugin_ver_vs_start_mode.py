@@ -28,7 +28,7 @@ from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 600.0  # seconds in which somebody tries again
-PATIENCE = 60.0  # seconds in which init or the operator starts pacemakerd after Corosync
+PACEMAKERD_START_S = 60.0  # in which init or an administrator starts pacemakerd after Corosync
 NOBODY = Query(
     requires="plugin.mcp_mode",
     sql="""
@@ -63,13 +63,13 @@ _around = index_by_time(AROUND)
 def plugin_ver_vs_start_mode(store: Store) -> Iterator[Finding]:
     """Report a pacemakerd that was started although the plugin has `ver: 0`, or not started with `ver: 1`."""
     yield from _started_under_v0(store)
-    for row in store.rows(NOBODY, PATIENCE):
+    for row in store.rows(NOBODY, PACEMAKERD_START_S):
         yield Finding(
             row.node,
             f"pacemakerd was not started on {row.node} after Corosync at {clock(row.began)}, "
             "although the plugin has ver: 1.",
             at=row.began,
-            evidence=(row.began_event, *_before(store, row.node, row.began + PATIENCE)),
+            evidence=(row.began_event, *_before(store, row.node, row.began + PACEMAKERD_START_S)),
             variant="not-started",
         )
 

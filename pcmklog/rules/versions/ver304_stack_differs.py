@@ -84,7 +84,7 @@ limit 6
 """
 # A member has no name in the second of its start; one that has none so often and for so many seconds is none of us.
 ALONE = 4
-LASTING = 10.0
+MIN_MISMATCH_S = 10.0  # for which the messages must repeat, as a few are normal while a node joins
 
 
 @rule(
@@ -107,7 +107,7 @@ def stack_differs(store: Store) -> Iterator[Finding]:
         if row.strange and row.ts is not None:
             groups.setdefault((row.node, row.member), []).append(row)
     for (node, _), rows in groups.items():
-        if len(rows) >= ALONE and rows[-1].ts - rows[0].ts >= LASTING:
+        if len(rows) >= ALONE and rows[-1].ts - rows[0].ts >= MIN_MISMATCH_S:
             yield Finding(
                 node,
                 f"A member of {node}'s cluster runs another cluster stack (since {clock(rows[0].ts)}).",

@@ -24,6 +24,7 @@ only join a DC whose feature set is not newer than its own.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.rule import rule
@@ -35,7 +36,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 KINDS = list_kinds(select_gates("VER306", "feature_set"))
-EPISODE = 900.0  # seconds: attempts to join that follow each other are one refusal
 ECHOES = """
 select id, node, ts from event
 where kind in ('join.refused', 'child.fatal', 'pacemakerd.respawn_inhibited', 'daemon.respawn_inhibited',
@@ -51,18 +51,18 @@ def feature_set_refused(store: Store) -> Iterator[Finding]:
     last: dict[str | None, list[Event]] = {}
     pushed = _find_pushed(store)
     own = [one for one in store.events(*KINDS) if one.id in pushed and pushed[one.id].origin == one.node]
-    for node, attempts in split_episodes(store, own, EPISODE):
+    for node, attempts in split_episodes(store, own, RETRY_GAP_S):
         yield _report_push(node, attempts, pushed[attempts[0].id])
     for event in (one for one in store.events(*KINDS) if one.id not in pushed):
         subject = _subject(event)
         group = last.get(subject)
-        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE:
+        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > RETRY_GAP_S:
             group = last[subject] = []
             groups.append((subject, group))
         group.append(event)
     for subject, group in groups:
         yield _finding(store, subject, group)
-    for node, refused in split_episodes(store, store.events("executor.version_refused"), EPISODE):
+    for node, refused in split_episodes(store, store.events("executor.version_refused"), RETRY_GAP_S):
         yield _executor(node, refused)
 
 

@@ -16,6 +16,7 @@ daemon that sent it can fail or hang.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.disruptions import split_episodes
@@ -24,7 +25,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 GATES = select_gates("VER316")
-EPISODE_S = 900.0  # repeated attempts are one finding
 MAX_EVIDENCE = 12
 
 
@@ -34,7 +34,7 @@ def protocol_refused(store: Store) -> Iterator[Finding]:
     refusals = list_refusals(store, GATES)
     for gate in GATES:
         events = [refusal.event for refusal in refusals if refusal.gate is gate]
-        for node, episode in split_episodes(store, events, EPISODE_S):
+        for node, episode in split_episodes(store, events, RETRY_GAP_S):
             first = episode[0]
             yield Finding(
                 node,

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.attributes import witnesses
 from pcmklog.state.attributes.properties import list_changed_names
@@ -16,7 +17,6 @@ from pcmklog.state.attributes.witnesses import Assignment, Listing
 from pcmklog.state.placement.history import find_input
 from pcmklog.store import Store, once
 
-SAME_CHANGE_S = 2.0  # between the lines of two nodes on one change
 ECHO_S = 60.0  # by which the CIB may show a value later than attrd, which dampens its updates
 RECENT = 8  # changes of one attribute, among which a repeated line is sought
 
@@ -104,7 +104,7 @@ def _is_repeat(one: Assignment, earlier: Sequence[Assignment]) -> bool:
         return False
     last, at = earlier[-1], get_time(one)
     if one.old is not None:
-        near = (other for other in earlier if at - get_time(other) <= SAME_CHANGE_S)
+        near = (other for other in earlier if at - get_time(other) <= SAME_MOMENT_S)
         is_copy = any((other.old, other.value) == (one.old, one.value) for other in near)
         return is_copy or (one.value == last.value and (last.old in (None, one.old) or at - get_time(last) <= ECHO_S))
-    return one.value == last.value or (one.value == last.old and at - get_time(last) <= SAME_CHANGE_S)
+    return one.value == last.value or (one.value == last.old and at - get_time(last) <= SAME_MOMENT_S)

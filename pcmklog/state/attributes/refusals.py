@@ -7,7 +7,6 @@ from pcmklog.state.attributes.witnesses import CLUSTER, Assignment
 from pcmklog.state.host.commands.logged import Command, read_commands, read_refused_commands
 from pcmklog.store import Store, once
 
-WRITE_S = 5.0  # from a command to the change of its attribute
 SETTER = compile_lazily(r"(?:^|/)(?:crm_attribute|attrd_updater) ")
 NAME = compile_lazily(r" (?:-n|--name)[ =]+(\S+)")
 VALUE = compile_lazily(r" (?:-v|-U|--update)[ =]+(\S+)")

@@ -5,10 +5,11 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import is_known_attribute
-from pcmklog.state.config.commands import SLACK_S, Command, find_changing_command
+from pcmklog.state.config.commands import Command, find_changing_command
 from pcmklog.state.config.edit_wording import Difference, describe_edit, write_diff
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit, list_ids
@@ -18,7 +19,7 @@ from pcmklog.state.config.values import ValueChange, list_created, list_owners, 
 from pcmklog.state.placement.handlers import DRBD_PREFIX
 from pcmklog.store import Query, Row, Store, once
 
-__all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "has_set_other_values", "read_changes"]
+__all__ = ["WORD", "Change", "Difference", "ValueChange", "has_set_other_values", "read_changes"]
 
 DAEMONS = frozenset(
     [
@@ -197,9 +198,9 @@ def _add_command(store: Store, change: Change, update: CibUpdate, earlier: Seque
 
 def _has_had_effect(command: Command, change: Change, earlier: Sequence[Change]) -> bool:
     """Return whether a command without a known end has made a change by another tool, and names nothing of this."""
-    recent = takewhile(lambda one: one.ts >= command.ts - SLACK_S, reversed(earlier))
+    recent = takewhile(lambda one: one.ts >= command.ts - SAME_MOMENT_S, reversed(earlier))
     last = next((one for one in recent if one.typed == command), None)
-    if command.until is not None or last is None or change.ts - last.ts <= SLACK_S:
+    if command.until is not None or last is None or change.ts - last.ts <= SAME_MOMENT_S:
         return False
     named = {*change.owners, *(one.name for one in change.values)}
     return last.tool != change.tool and named.isdisjoint(WORD.findall(command.text))

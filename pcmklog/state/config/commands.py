@@ -5,14 +5,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter
 
+from pcmklog.common.windows import CIB_COMMAND_S, SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.state.host.commands.logged import CONFIGURE, Command, changes_cluster, read_commands
 from pcmklog.store import Store, once
 
 __all__ = ["Command", "find_changing_command", "list_changing_commands"]
 
-SLACK_S = 2.0  # timestamps of whole seconds, and commands that are logged when they are done
-MAX_COMMAND_DELAY_S = 20.0  # that a command without a known end may take before it changes anything
 MAX_OVERLAPPING = 100  # commands that began after the one that made a change
 COMMITS = frozenset({"commit", "commit force", "end", "up", "back", "exit", "quit", "bye", "cd", "cd .."})
 
@@ -32,12 +31,12 @@ def match_command(commands: Sequence[Command], ts: float, *, is_exact: bool = Tr
 
     A session that only touches that time counts if no other one contains it.
     """
-    last = bisect_right(commands, ts + SLACK_S, key=attrgetter("ts"))
-    lag = SLACK_S if is_exact else MAX_COMMAND_DELAY_S
+    last = bisect_right(commands, ts + SAME_MOMENT_S, key=attrgetter("ts"))
+    lag = SAME_MOMENT_S if is_exact else CIB_COMMAND_S
     near = [
         one
         for one in commands[max(last - MAX_OVERLAPPING, 0) : last]
-        if ts <= (one.ts + MAX_COMMAND_DELAY_S if one.until is None else one.until + lag)
+        if ts <= (one.ts + CIB_COMMAND_S if one.until is None else one.until + lag)
     ]
     sessions = [one for one in near if one.until is not None and one.ts <= ts <= one.until]
     if sessions and is_exact:

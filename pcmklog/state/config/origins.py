@@ -3,14 +3,17 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable
 
-from pcmklog.state.config.changes import SLACK_S, Change, read_changes
+from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.store import Store, once
 
 
 def find_origin(store: Store, ids: Iterable[str], before: float | None = None) -> Change | None:
     """Return the last change, up to `before`, that added or set one of these CIB ids; None if the bundle has none."""
     index = _index_changes(store)
-    found = (each for name in ids for each in index.get(name, ()) if before is None or each.ts <= before + SLACK_S)
+    found = (
+        each for name in ids for each in index.get(name, ()) if before is None or each.ts <= before + SAME_MOMENT_S
+    )
     return max(found, key=lambda each: each.ts, default=None)
 
 

@@ -9,6 +9,7 @@ from itertools import groupby, takewhile, zip_longest
 from math import inf
 from operator import attrgetter
 
+from pcmklog.common.windows import LOSS_TO_PLAN_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import list_property_names, parse_bool
@@ -32,8 +33,6 @@ from setting where file = 'cib.xml' and (path like 'cib.%' or path like 'propert
 qualify rank() over (order by version desc) = 1
 """,
 )
-REACTION_S = 60.0  # from the loss of a node to the plan to fence it
-SLACK_S = 2.0
 MAX_PROOFS = 4
 
 
@@ -92,13 +91,13 @@ def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
     at, changes = inf if ts is None else ts, list_changes(store, "fencing-enabled")
     place = bisect_right(changes, at, key=attrgetter("ts"))
     following = changes[place].ts if place < len(changes) else inf
-    until, plans = min(at + REACTION_S, following - SLACK_S), _index_fencing_plans(store)
+    until, plans = min(at + LOSS_TO_PLAN_S, following - SAME_MOMENT_S), _index_fencing_plans(store)
     disabling = [*takewhile(is_off, (changes[n] for n in range(place)[::-1]))]
-    if disabling and plans.has("", disabling[0].ts + SLACK_S, until):
+    if disabling and plans.has("", disabling[0].ts + SAME_MOMENT_S, until):
         disabling = []
     version, lines = _read_disabling_lines(store)
     is_outdated = place < len(changes) or (not disabling and bool(changes) and changes[-1].version > version)
-    if is_outdated or (not disabling and plans.has("", at - SLACK_S, inf)):
+    if is_outdated or (not disabling and plans.has("", at - SAME_MOMENT_S, inf)):
         lines = []
     events: list[int | Line] = [change.proof for change in reversed(disabling) if isinstance(change.proof, int)]
     return [*lines, *(events[:MAX_PROOFS] or [change.proof for change in disabling[-1:]])]

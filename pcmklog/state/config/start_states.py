@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 JOINED = "join.state_forced"
 VARIABLE = "PCMK_node_start_state"
-WRITE_S = 3.0  # from the controller's line to its change of the CIB
+START_STATE_WRITE_S = 3.0  # from the controller's line to its change of the CIB
 
 
 class StandbySetting(NamedTuple):
@@ -30,8 +30,8 @@ def find_forced_standby(store: Store, reason: Reason, before: float) -> Event | 
     last = max(own, key=lambda one: one.ts or 0.0, default=None)
     if last is None or last.fields["state"].lower() != "standby":
         return None
-    change = find_origin(store, reason.ids, before - WRITE_S)
-    return None if change and change.by_hand and change.ts > (last.ts or 0.0) + WRITE_S else last
+    change = find_origin(store, reason.ids, before - START_STATE_WRITE_S)
+    return None if change and change.by_hand and change.ts > (last.ts or 0.0) + START_STATE_WRITE_S else last
 
 
 def list_standby_settings(store: Store) -> dict[str, StandbySetting]:

@@ -2,8 +2,9 @@
 
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import GRAVE, Finding
-from pcmklog.state.divergence.exits import ROUNDING_S, UNITS
+from pcmklog.state.divergence.exits import UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.attempts import Attempt, map_attempts, select_attempt

@@ -3,8 +3,9 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import BASELINE_S, DIRECT_COMMAND_S, QUIET_MARGIN_S, ROUNDING_S
 from pcmklog.model import Event
-from pcmklog.state.divergence.exits import ROUNDING_S, find_daemon_by_unit
+from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_order
@@ -14,9 +15,6 @@ from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
 BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it
-ASKED_S = 5.0  # from a command to the stop
-QUIET_S = 10.0  # before the stop, in which no other unit was stopped
-RARE_S = 600.0  # a unit that failed again within this time may share a second with a stop by chance
 
 
 def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
@@ -32,7 +30,7 @@ def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
         ends = ends or (_list_interrupting(changes, stop.ts) if stop.ts % 1 else [])
         if not ends or any(change.action == "stopping" for change in changes):
             continue
-        acts = read_activities(store, stop.ts - ASKED_S, stop.ts + ROUNDING_S)
+        acts = read_activities(store, stop.ts - DIRECT_COMMAND_S, stop.ts + ROUNDING_S)
         is_asked = any(is_command_of_kind(act.subject, "stops_cluster", "reboots") for act in acts)
         if not (is_asked or find_host_shutdown(store, stop.node, stop.ts)):
             yield ends[-1], stop
@@ -40,7 +38,7 @@ def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
 
 def _list_changes_before(store: Store, node: str, stopped: float) -> list[UnitChange]:
     """Return the steps of units before a stop of Pacemaker; within one second, the order of the lines decides."""
-    changes = read_unit_changes(store, node, stopped - QUIET_S, stopped)
+    changes = read_unit_changes(store, node, stopped - QUIET_MARGIN_S, stopped)
     own = (n for n, step in enumerate(changes) if step.action == "stopping" and identify_unit(step.name) == "Pacemaker")
     return changes[: max(own, default=0)]
 
@@ -61,14 +59,18 @@ def _has_bound_end(store: Store, change: UnitChange, stopped: float) -> bool:
 
 
 def _is_rare_failure(store: Store, change: UnitChange) -> bool:
-    earlier = read_unit_changes(store, change.node, change.ts - RARE_S, change.ts - ROUNDING_S)
+    earlier = read_unit_changes(store, change.node, change.ts - BASELINE_S, change.ts - ROUNDING_S)
     return change.action == "failed" and ("failed", change.unit) not in {(step.action, step.unit) for step in earlier}
 
 
 def _list_interrupting(changes: Sequence[UnitChange], stopped: float) -> list[UnitChange]:
     started = (step.ts for step in changes if step.action == "started" and identify_unit(step.name) == "Pacemaker")
     since = max(started, default=inf)
-    last = {step.name: step for step in changes if step.ts >= since >= stopped - ASKED_S and _is_other_service(step)}
+    last = {
+        step.name: step
+        for step in changes
+        if step.ts >= since >= stopped - DIRECT_COMMAND_S and _is_other_service(step)
+    }
     running = [step for step in last.values() if step.action == "starting"]
     return running if len(running) == 1 else []
 

@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Event
 from pcmklog.parsers.result_codes import Code, find_code
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.sequences.daemon_run import OF_CHILDREN, parse_int
 
-ROUNDING_S = 1.0  # timestamps of whole seconds
 UNITS = {
     "corosync": "corosync",
     "pacemaker": "pacemakerd",

@@ -4,18 +4,19 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.config_files import read_files
-from pcmklog.state.divergence.troubles import BEFORE_S, Trouble
+from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.peers.peer_files import FileDifference, compare_peer_files
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker
 from pcmklog.state.sequences.attempts import Attempt
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.sequences.failed_starts import find_failed_start
-from pcmklog.state.sequences.record import LONGEST_S
+from pcmklog.state.sequences.record import LONGEST_FAILING_START_S
 from pcmklog.store import Store
 from pcmklog.words import listing
 
-AT_ONCE_S = 10.0
+CONNECT_GIVE_UP_S = 10.0  # in which a daemon that cannot connect to Corosync has given up
 CIB_ATTRIBUTES = {"schema": "cib.validate-with", "features": "cib.crm_feature_set"}
 SETTING = r"[\w .,:/#{}=@\"'-]{1,80}"  # that can be quoted in a sentence
 CIB_NAME = r'(?<=<)[\w-]+|\bclass="\w+"|(?<= )[\w-]+=(?=")'  # values may be secret
@@ -46,15 +47,17 @@ def _list_states(store: Store, node: str, attempt: Attempt, first: Trouble) -> I
     if attempt.kind != "startup":
         return
     ready = store.events("corosync.synced" if first.unit == "corosync" else "controller.operational", node=node)
-    if any(attempt.at <= (event.ts or 0.0) <= first.line.ts - AT_ONCE_S for event in ready):
+    if any(attempt.at <= (event.ts or 0.0) <= first.line.ts - CONNECT_GIVE_UP_S for event in ready):
         yield "was_up"
     parent = find_last_run(store, node, MCP, first.line.ts) if first.end and not first.end.unit else None
-    if parent and (parent.how == "running" or (parent.stopping or 0.0) > first.line.ts + LONGEST_S):
+    if parent and (parent.how == "running" or (parent.stopping or 0.0) > first.line.ts + LONGEST_FAILING_START_S):
         yield "parent_stays"
-    run = find_last_run(store, node, MESSAGING, first.line.ts + BEFORE_S)
-    if run and run.how == "running" and run.ready and run.ready >= attempt.at - BEFORE_S:
+    run = find_last_run(store, node, MESSAGING, first.line.ts + SAME_MOMENT_S)
+    if run and run.how == "running" and run.ready and run.ready >= attempt.at - SAME_MOMENT_S:
         yield "corosync_runs"
-        if run.ready <= first.line.ts - AT_ONCE_S:  # pacemakerd gives up five seconds after its last attempt to connect
+        if (
+            run.ready <= first.line.ts - CONNECT_GIVE_UP_S
+        ):  # pacemakerd gives up five seconds after its last attempt to connect
             yield "corosync_was_ready"
 
 

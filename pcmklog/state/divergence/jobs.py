@@ -11,9 +11,9 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.model import Event
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
-from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
 from pcmklog.state.host.boots.unit_names import map_descriptions
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -21,7 +21,6 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
-OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
 STACK_UNITS = ("corosync.service", "pacemaker.service")
 STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b")
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
@@ -57,7 +56,7 @@ def find_blocker(store: Store, node: str, units: Sequence[str], since: float, un
     """Return why systemd first refused to start one of these units in a time range."""
     if not any(since <= (event.ts or 0.0) <= until for event in store.events("unit.dependency_failed", node=node)):
         return None
-    return trace_refusal(read_lines(store, node, since - OWN_LINES_S, until), units, map_descriptions(store, node))
+    return trace_refusal(read_lines(store, node, since - OUTPUT_DELAY_S, until), units, map_descriptions(store, node))
 
 
 def find_last_blocker(store: Store, node: str) -> Blocker | None:
@@ -77,7 +76,9 @@ def trace_refusal(lines: Sequence[LogLine], units: Sequence[str], names: Mapping
     if refusal is None:
         return None
     own = (line for line in lines if line.file == refusal.file and line.proof < refusal.proof)
-    earlier = sorted((line for line in own if line.ts >= refusal.ts - OWN_LINES_S), key=lambda line: -line.proof.line)
+    earlier = sorted(
+        (line for line in own if line.ts >= refusal.ts - OUTPUT_DELAY_S), key=lambda line: -line.proof.line
+    )
     through, closed = [], 0
     for line in (line for line in earlier if line.program == "systemd" and line.ts >= refusal.ts - ROUNDING_S):
         if _match_job(table["closed"], line):

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import EARLY_BOOT_LINES_S, REBOOT_S, ROUNDING_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
-from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -22,8 +22,6 @@ from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
 WAIT_S = 60.0  # after which a start is no longer just slow
-REBOOT_S = 600.0
-EARLY_S = 10.0  # by which the lines of a boot may precede the start of syslog
 
 
 class MissedStart(NamedTuple):
@@ -54,12 +52,14 @@ def list_missed_starts(store: Store) -> Iterator[MissedStart]:
 
 def list_unfinished_units(store: Store, node: str, at: float) -> tuple[UnitChange, ...]:
     """Return the units whose start began with the boot or command of that time, and has not ended in the logs."""
-    if any(boot.is_exact for boot in list_boot_spans(store, node, at - EARLY_S)) or not _goes_on(store, at):
+    if any(boot.is_exact for boot in list_boot_spans(store, node, at - EARLY_BOOT_LINES_S)) or not _goes_on(store, at):
         return ()
-    changes = read_unit_changes(store, node, at - EARLY_S, inf, with_mounts=True)
+    changes = read_unit_changes(store, node, at - EARLY_BOOT_LINES_S, inf, with_mounts=True)
     stopped = max((step.ts for step in changes if step.action == "stopped" and step.ts < at), default=-inf)
     ended = {change.name for change in changes if change.action != "starting" and change.ts > stopped}
-    begun = (change for change in changes if stopped < change.ts <= at + EARLY_S and change.name not in ended)
+    begun = (
+        change for change in changes if stopped < change.ts <= at + EARLY_BOOT_LINES_S and change.name not in ended
+    )
     return tuple(change for change in begun if not (change.is_base_system or identify_unit(change.name)))
 
 

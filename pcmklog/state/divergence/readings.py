@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt
-from pcmklog.state.divergence.exits import ROUNDING_S
-from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
+from pcmklog.state.divergence.facts import CONNECT_GIVE_UP_S, collect_facts
 from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_job_troubles, list_troubles
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.sequences.attempts import find_next_stop
@@ -21,9 +21,10 @@ from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
 INSTANT_S = 0.5
-NEAR_S = 30.0  # a trouble that came earlier before a failure was survived
+FATAL_TROUBLE_S = 30.0  # a trouble that came earlier before a failure was survived
 GIVING_UP_S = 3.0  # from a fatal error to the report of an exit
-WAITING, PATIENCE_S = ("ORD103", "CFG706", "FRK209"), 40.0  # these date from the first of several tries
+WAITING = ("ORD103", "CFG706", "FRK209")  # these date from the first of several tries
+RETRIED_START_S = 40.0  # for which a daemon repeats its attempts, after the first of which a failure is dated
 MIN_REPEATS = 3
 UNPRIVILEGED = {"cib", "attrd", "scheduler", "controller"}  # pacemakerd runs these as hacluster
 CHILD = r"\bpacemaker-[a-z]+"
@@ -133,7 +134,11 @@ def find_divergence(
         return None
     facts, first = collect_facts(store, node, attempt, troubles, get_table()["variables"]), troubles[0].line
     exits = (trouble.end.at for trouble in troubles if trouble.end and trouble.end.status)
-    if is_open and first.ts <= attempt.at + AT_ONCE_S and any(abs(end - first.ts) <= GIVING_UP_S for end in exits):
+    if (
+        is_open
+        and first.ts <= attempt.at + CONNECT_GIVE_UP_S
+        and any(abs(end - first.ts) <= GIVING_UP_S for end in exits)
+    ):
         facts["fatal"] = first.message.rstrip(".! ")
     return read_troubles(troubles, facts, failure.code, attempt.at)
 
@@ -147,13 +152,15 @@ def list_near_troubles(store: Store, failure: Finding, is_troubled: Callable[[Lo
         return bool(compile_decisive().search(line.message)) or is_troubled(line)
 
     is_waiting = failure.code in WAITING and attempt.kind == "startup"
-    until = min(failure.at + PATIENCE_S, find_next_stop(store, failure.node, failure.at)) if is_waiting else failure.at
+    until = (
+        min(failure.at + RETRIED_START_S, find_next_stop(store, failure.node, failure.at)) if is_waiting else failure.at
+    )
     troubles = list_troubles(store, failure.node, attempt, until, stands_out)
     if failure.code in NEVER_STARTED:
         jobs = list_job_troubles(store, failure.node, failure.at)
     else:
         jobs = list_dbus_troubles(store, failure.node, attempt.at, troubles)
-    return [*jobs, *(trouble for trouble in troubles if trouble.line.ts >= failure.at - NEAR_S)]
+    return [*jobs, *(trouble for trouble in troubles if trouble.line.ts >= failure.at - FATAL_TROUBLE_S)]
 
 
 def read_troubles(troubles: Sequence[Trouble], facts: Mapping[str, str], code: str, began: float) -> Divergence | None:
@@ -197,7 +204,7 @@ def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
     values[f"of_{trouble.unit}"] = "yes"
     folder = "/usr/lib*/pacemaker" if re.match(CHILD, trouble.daemon) else "/usr/sbin"
     values["files"] = f"{folder}/{trouble.daemon}"
-    if is_prompt := (trouble.end.at if trouble.end else trouble.line.ts) - began <= AT_ONCE_S:
+    if is_prompt := (trouble.end.at if trouble.end else trouble.line.ts) - began <= CONNECT_GIVE_UP_S:
         values["at_once"] = "yes"
     if end := trouble.end:
         values["status"] = str(end.status)

@@ -5,23 +5,21 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OUTPUT_DELAY_S, REBOOT_S, ROUNDING_S, SAME_MOMENT_S, SYSLOG_START_S
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
-from pcmklog.state.divergence.exits import ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
+from pcmklog.state.divergence.exits import UNITS, DaemonExit, find_daemon_by_unit, read_exit
 from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit, list_invalid_units
-from pcmklog.state.divergence.missed_starts import REBOOT_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S, Attempt, map_attempts
+from pcmklog.state.sequences.attempts import NEXT_LAYER_S, Attempt, map_attempts
 from pcmklog.state.sequences.good_runs import index_daemon_ends, list_good_sequences
-from pcmklog.state.sequences.record import LONGEST_S, SequenceRecord
+from pcmklog.state.sequences.record import LONGEST_FAILING_START_S, SequenceRecord
 from pcmklog.store import Store
 from pcmklog.words import join_in_order
 
-BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
-LAG_S = 5.0  # rsyslog dates the lines from before its own start by that start
-OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
+END_BEFORE_LAST_WORDS_S = 0.5  # by which the report of an end may precede the last words of the process
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(
     r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability"
@@ -57,8 +55,8 @@ def list_troubles(
 ) -> list[Trouble]:
     """Return the ends of daemons and the new troubled lines of an attempt, up to its failure; each kind once."""
     starts = (event.ts or 0.0 for event in store.events("syslog.started", node=node))
-    began = attempt.at - LAG_S if any(abs(ts - attempt.at) <= ROUNDING_S for ts in starts) else attempt.at
-    since, until = began - BEFORE_S, failed + AFTER_S
+    began = attempt.at - SYSLOG_START_S if any(abs(ts - attempt.at) <= ROUNDING_S for ts in starts) else attempt.at
+    since, until = began - SAME_MOMENT_S, failed + OUTPUT_DELAY_S
     lines = read_lines(store, node, since, until)
     own = [line for line in lines if line.ts >= int(began) or line.program == "systemd"]
     ends = [*_list_ends(store, node, began, until, own)]
@@ -76,16 +74,16 @@ def list_troubles(
 
 def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
     """Yield the unit for which systemd refused a start at that time, or which was out of order in the boot."""
-    blocker = find_blocker(store, node, STACK_UNITS, at - BEFORE_S, at + AFTER_S)
+    blocker = find_blocker(store, node, STACK_UNITS, at - SAME_MOMENT_S, at + OUTPUT_DELAY_S)
     if blocker and not find_daemon_by_unit(blocker.unit):
         yield Trouble(blocker.line, find_daemon_by_unit(blocker.blocked), values=_describe_blocker(blocker))
     starts = (sign.at for sign in map_attempts(store).get(node, ()) if sign.kind == "startup")
-    since = max([at - REBOOT_S, *(ts for ts in starts if ts < at - SAME_ATTEMPT_S)])
+    since = max([at - REBOOT_S, *(ts for ts in starts if ts < at - NEXT_LAYER_S)])
     invalid = list_invalid_units(store, node, since, at)
     yield from (Trouble(line, find_daemon_by_unit(unit)) for unit, line in invalid if unit in STACK_UNITS)
-    boots = list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S)
+    boots = list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_FAILING_START_S)
     boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
-    if cycle := find_cycle(store, node, boot.began if boot else at - LAG_S, at + AFTER_S):
+    if cycle := find_cycle(store, node, boot.began if boot else at - SYSLOG_START_S, at + OUTPUT_DELAY_S):
         yield Trouble(cycle[1], "pacemakerd", values={"cycle": join_in_order(cycle[0])})
     elif boot and (late := find_late_unit(store, node, boot)):
         yield Trouble(late[1], "pacemakerd", values={"late": late[0]})
@@ -94,7 +92,7 @@ def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
 def list_dbus_troubles(store: Store, node: str, since: float, troubles: Sequence[Trouble]) -> Iterator[Trouble]:
     """Yield the unit that kept D-Bus from starting, if a daemon then missed it."""
     missed = next((trouble for trouble in troubles if WITHOUT_DBUS.search(trouble.line.message)), None)
-    if missed and (blocker := find_blocker(store, node, ["dbus.service"], since - BEFORE_S, missed.line.ts)):
+    if missed and (blocker := find_blocker(store, node, ["dbus.service"], since - SAME_MOMENT_S, missed.line.ts)):
         yield Trouble(blocker.line, missed.daemon, values=_describe_blocker(blocker))
 
 
@@ -109,7 +107,7 @@ def _place_in_time(trouble: Trouble, others: Sequence[Trouble]) -> float:
     """Return the time of a line; an end comes after the errors of its daemon."""
     at = trouble.line.ts
     own = (other.line.ts for other in others if other.line.program == trouble.daemon) if trouble.end else ()
-    return max([at, *(ts for ts in own if ts <= at + OVERTAKING_S)])
+    return max([at, *(ts for ts in own if ts <= at + END_BEFORE_LAST_WORDS_S)])
 
 
 def mask_numbers(message: str) -> str:
@@ -124,10 +122,10 @@ def read_usual_shapes(store: Store, node: str, attempt: Attempt) -> set[str]:
         return not row.has_pacemaker, not (row.node == node and row.began < attempt.at), abs(row.began - attempt.at)
 
     alike = (row for row in list_good_sequences(store) if row.kind == attempt.kind)
-    others = (row for row in alike if row.node != node or not row.began - AFTER_S <= attempt.at <= row.ended)
+    others = (row for row in alike if row.node != node or not row.began - OUTPUT_DELAY_S <= attempt.at <= row.ended)
     if (good := min(others, key=rank, default=None)) is None:
         return set()
-    until = min(good.ended + ROUNDING_S, good.began + LONGEST_S, good.latest)
+    until = min(good.ended + ROUNDING_S, good.began + LONGEST_FAILING_START_S, good.latest)
     return {mask_numbers(line.message) for line in read_lines(store, good.node, good.began - ROUNDING_S, until)}
 
 

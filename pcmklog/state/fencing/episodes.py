@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import FENCING_RACE_S, FENCING_RESULT_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.identity.host_keys import is_same_host
@@ -12,7 +13,6 @@ from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.fencing.requests import (
     EVIDENCE_RANKS,
     FAILURE_KINDS,
-    MAX_GAP_S,
     REQUEST_KINDS,
     SUCCESS_KINDS,
     Request,
@@ -22,9 +22,7 @@ from pcmklog.state.fencing.requests import (
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
-SURVIVED_S = 4.0  # for which a node logs on after it has fenced its rival, unless that hit it too
-CROSSING_S = 30.0  # from a request to the fencing of the node that made it
-SAME_SECOND_S = 1.0  # a request that is logged so soon after the success came before it
+RACE_SURVIVAL_S = 4.0  # for which a node logs on after it has fenced its rival, unless that hit it too
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
 MANUAL_CLIENT = compile_lazily(r"\bstonith_admin\b(?!\.cman\b)")
 ON_REQUEST = ("termination was requested", "fencing was requested")
@@ -138,8 +136,8 @@ def _is_same_episode(requests: Sequence[Request], first: FencingLine) -> bool:
         return True
     done = [row.ts for request in requests for row in request.select_lines(SUCCESS_KINDS) if row.ts is not None]
     if done and first.kind in REQUEST_KINDS:
-        return first.ts - min(done) < SAME_SECOND_S
-    return first.ts - last < MAX_GAP_S
+        return first.ts - min(done) < ROUNDING_S
+    return first.ts - last < FENCING_RESULT_S
 
 
 def _was_lost_again(store: Store, requests: Sequence[Request], first: FencingLine) -> bool:
@@ -160,5 +158,5 @@ def find_race_loser(store: Store, target: str, at: float | None) -> str | None:
     """Return the only other node, if the target of its request fenced it and logged on."""
     others = [row.name for row in store.table("node") if row.name != target]
     won = (row.ended for row in store.table("fencing") if [row.target] == others and row.outcome == "succeeded")
-    ends = (ended for ended in won if at and ended and 0 <= ended - at <= CROSSING_S)
-    return others[0] if any(find_coverage(store).covers(ended, SURVIVED_S, target) for ended in ends) else None
+    ends = (ended for ended in won if at and ended and 0 <= ended - at <= FENCING_RACE_S)
+    return others[0] if any(find_coverage(store).covers(ended, RACE_SURVIVAL_S, target) for ended in ends) else None

@@ -1,5 +1,6 @@
 """Recognise a fencing race: two nodes request each other's fencing, and may both go down before they log a result."""
 
+from pcmklog.common.windows import FENCING_RACE_S, STONITH_TIMEOUT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -7,8 +8,6 @@ from pcmklog.state.onset import read_timeout
 from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
 
-CROSSING_S = 30.0  # between two requests that can both be carried out
-ACTING_S = 60.0  # from a request until its device has acted, including a delay; the default of `stonith-timeout`
 QUERY_S = 5.0  # from a request to the line about its delay
 
 
@@ -18,11 +17,11 @@ def find_crossing_request(store: Store, node: str, earliest: float, latest: floa
     The request has no result, because the node that would have logged it was fenced too.
     """
     requests = _index_requests(store)
-    for hit in requests.between([node], earliest - ACTING_S, latest):
+    for hit in requests.between([node], earliest - STONITH_TIMEOUT_S, latest):
         request: FencingRow = hit.request
         if request.outcome != "no result" or request.origin in (None, node):
             continue
-        opposite = requests.between([request.origin], hit.ts - CROSSING_S, hit.ts + CROSSING_S)
+        opposite = requests.between([request.origin], hit.ts - FENCING_RACE_S, hit.ts + FENCING_RACE_S)
         if any(other.request.origin == node for other in opposite):
             return request
     return None

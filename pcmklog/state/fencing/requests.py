@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import FENCING_RESULT_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
@@ -54,8 +55,6 @@ EVIDENCE_RANKS = {
     kind: n for n, kinds in enumerate((SUCCESS_KINDS, FAILURE_KINDS, PROGRESS_KINDS, REQUEST_KINDS)) for kind in kinds
 }
 
-MAX_GAP_S = 180.0  # seconds of silence after which a new word is about a new request
-SAME_RESULT_S = 5.0  # seconds in which all nodes and daemons tell of one result
 INTERLEAVED_S = 0.1  # by which the lines of different files about one request can be out of order
 ATTEMPT_KINDS = (
     "fencing.wanted",
@@ -134,7 +133,7 @@ class Request:
         """Return whether a line asks for a fencing long after this one succeeded, so that it cannot be about it."""
         if row.kind not in REQUEST_KINDS or row.ts is None or self.closed is None:
             return False
-        return row.ts - self.closed >= MAX_GAP_S and self.is_done
+        return row.ts - self.closed >= FENCING_RESULT_S and self.is_done
 
     def is_continued_by(self, row: FencingLine) -> bool:
         """Return whether a line without an operation id is about this request."""
@@ -142,7 +141,7 @@ class Request:
         if row.ts is None or last is None:
             return True
         if self.closed is None:
-            return row.ts - last < MAX_GAP_S
+            return row.ts - last < FENCING_RESULT_S
         return (row.kind not in REQUEST_KINDS and row.ts - last < SAME_RESULT_S) or row.kind == "fencing.gave_up"
 
 

@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OPERATION_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Line
 from pcmklog.parsers.resource_names import strip_instance
@@ -29,7 +30,6 @@ ATTRIBUTE = compile_lazily(
 SID_IN_NAME = compile_lazily(r"_([A-Z][A-Z0-9]{2})_(?:HDB)?\d\d")
 NAMES = compile_lazily(r"(?:hana_|lpa_|master-.*SAPHana).*")
 REGISTERED = "registered"  # the key of a reading that only ends a `registration`
-START_S = 120.0  # from the agent's decision to wait to the end of that start, which may succeed
 KINDS = ("hana.hook_read", "hana.poll_read", "hana.secondary_judged", "hana.registration_awaited")
 CONFIGURED = Query(
     requires="setting:cib.xml | setting:scheduler input",
@@ -149,7 +149,7 @@ def _list_registrations(store: Store, waits: Sequence[Event]) -> Iterator[Update
         for row in read_witnesses(store).operations:
             if row.node == node and row.ok and row.task in ("start", "promote") and is_database(store, row.resource):
                 place = bisect_right(times, row.ts)
-                if place and (row.task == "promote" or row.ts - times[place - 1] > START_S):
+                if place and (row.task == "promote" or row.ts - times[place - 1] > OPERATION_S):
                     yield Update(row.ts, (Reading(guess_sid(row.resource), HOST, node, REGISTERED, "", row.event, ""),))
 
 

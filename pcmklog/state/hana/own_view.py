@@ -12,7 +12,7 @@ from typing import Literal, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, number_lines
-from pcmklog.state.status.status_facts import AT_ONCE, group_by_snapshot
+from pcmklog.state.status.status_facts import STATUS_ROUND_S, group_by_snapshot
 from pcmklog.store import Row, Store, once
 
 FOLDER = "sos_commands/saphana/"
@@ -64,4 +64,4 @@ def _is_outdated(store: Store, source: Row) -> bool:
     beside = {row.id for row in store.sources if row.path.startswith(f"{root}sos_commands/")}
     times = [(facts[0].taken, facts[0].proof.source) for facts in group_by_snapshot(store) if facts[0].taken]
     own = [taken for taken, place in times if place in beside]
-    return bool(own) and max(times)[0] - max(own) > AT_ONCE
+    return bool(own) and max(times)[0] - max(own) > STATUS_ROUND_S

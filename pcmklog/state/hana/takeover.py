@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import OPERATION_S
 from pcmklog.model import Line
 from pcmklog.state.attributes.witnesses import CIB
 from pcmklog.state.hana.attributes import (
@@ -23,9 +24,8 @@ from pcmklog.state.placement.history import find_input, list_inputs, load_cib
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store, once
 
-RESTART_S = 120.0  # between a start, stop or promotion by the agent and the change of the replication that it brings
-SAME_FAILURE_S = 120.0
-TAKEOVER_S = 600.0
+TAKEOVER_FAILURE_S = 120.0  # between a failure of the primary and the agent's line about it
+MAX_TAKEOVER_WAIT_S = 600.0  # a promotion that follows a failure later is not a takeover for it
 MAX_CIBS = 5  # that are read for the time of a failure
 TRUE = ("yes", "true", "1", "ja", "on")  # resource-agents 4.18.0: ocf_is_true
 
@@ -45,7 +45,7 @@ class Failure(NamedTuple):
     @property
     def is_taken_over(self) -> bool:
         """Whether another node took over, and did not have to wait for an administrator."""
-        return self.successor not in (None, self.node) and self.wait_s <= TAKEOVER_S
+        return self.successor not in (None, self.node) and self.wait_s <= MAX_TAKEOVER_WAIT_S
 
 
 class Secondary(NamedTuple):
@@ -108,7 +108,7 @@ def list_failures(store: Store) -> list[Failure]:
         if row.role == "promoted" and row.cause in ("failed", "node lost") and is_database(store, row.resource)
     ]
     for event in store.events("hana.takeover_declined") if store.has("hana.takeover_declined") else ():
-        near = (n for n, one in enumerate(found) if abs((one.at or 0.0) - (event.ts or 0.0)) <= SAME_FAILURE_S)
+        near = (n for n, one in enumerate(found) if abs((one.at or 0.0) - (event.ts or 0.0)) <= TAKEOVER_FAILURE_S)
         if (place := next(near, None)) is None:
             resource = (event.daemon or "").partition("(")[2].rstrip(")")
             found.append(Failure(event.ts, event.node or "", resource, event.id, declined=event.id))
@@ -168,7 +168,7 @@ def follow_updates(sid: str, updates: Sequence[Update]) -> list[Lapse]:
             lapses.append(last := Lapse(sid, update.ts, is_begin_seen=not update.tool))
         if not last.history or update.tool or last.obstacle[:4] != obstacle[:4]:
             last.history.append((update.ts, obstacle))
-        last.is_restart |= last.since is not None and abs(last.since - restarted) <= RESTART_S
+        last.is_restart |= last.since is not None and abs(last.since - restarted) <= OPERATION_S
         last.shown_by = update.tool if update.is_live else last.shown_by
     return lapses
 

@@ -6,6 +6,7 @@ from itertools import product
 from math import inf
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import DIRECT_COMMAND_S
 from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, get_time, read_change_history
@@ -24,9 +25,8 @@ from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 
-SAME_ACT_S = 5.0  # from a command to the line that shows its effect
-RESTART_S = 15.0  # the same for a command that sets up the network
-AROUND_S = 300.0  # in which lines tell the state of an interface before a change, and its end
+NETWORK_COMMAND_S = 15.0  # from a command that sets up the network to the line that shows its effect
+INTERFACE_CONTEXT_S = 300.0  # in which lines tell the state of an interface before a change, and its end
 SAME_SECOND_S, ALERT_S = 1.5, 15.0  # from an error to the line of audit, and to that of setroubleshoot
 MAX_DENIALS = 20
 TABLE = packaged.table("pcmklog.state.history", "witnesses.toml")
@@ -48,14 +48,14 @@ def list_logged_changes(
         *_list_written_files(store, known),
     ):
         near = known.list_between(
-            change.ts - SAME_ACT_S, change.ts + (PRECISION_S if change.ts % 60 == 0 else SAME_ACT_S)
+            change.ts - DIRECT_COMMAND_S, change.ts + (PRECISION_S if change.ts % 60 == 0 else DIRECT_COMMAND_S)
         )
         alike = (one for one in near if (one.kind, one.node) == (change.kind, change.node))
         is_known = any(change.kind != "written" or is_within(change.target, one.target) for one in alike)
         if change.node in nodes and not is_known:
             yield change
     for node in nodes:
-        yield from _list_network_changes(store, known, node, since, until + AROUND_S)
+        yield from _list_network_changes(store, known, node, since, until + INTERFACE_CONTEXT_S)
         yield from _list_met_denials(store, node, since, until)
 
 
@@ -76,7 +76,7 @@ def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: 
     """Return the changes of `witnesses.toml`; a line adds the interface to an nmcli or a reload just before it."""
     changes: list[Change] = []
     states: dict[tuple[int, str, str], str] = {}
-    hits = find_in_system_logs(store, select_system_chunks(store, since - AROUND_S, until, [node]), MARKS)
+    hits = find_in_system_logs(store, select_system_chunks(store, since - INTERFACE_CONTEXT_S, until, [node]), MARKS)
     own = (hit for hit in hits if hit.node == node and hit.ts <= until and not re.search(TABLE["ignored"], hit.text))
     for hit, row in product(sorted(own, key=get_time), TABLE["line"]):
         if not (found := re.search(row["pattern"], hit.text)):
@@ -87,8 +87,12 @@ def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: 
         is_change = "text" in row and last in row.get("after", [last]) and hit.ts >= since
         if not is_change or is_of_boot_or_shutdown(store, hit):
             continue
-        near = (*known.list_between(hit.ts - RESTART_S, hit.ts + 1), *changes[-1:])
-        acts = [one for one in near if is_on(one, node) and one.kind in row["told_by"] and hit.ts - one.ts <= RESTART_S]
+        near = (*known.list_between(hit.ts - NETWORK_COMMAND_S, hit.ts + 1), *changes[-1:])
+        acts = [
+            one
+            for one in near
+            if is_on(one, node) and one.kind in row["told_by"] and hit.ts - one.ts <= NETWORK_COMMAND_S
+        ]
         if not any(one.target in (ANY, target) for one in acts):
             text = row["text"].format(target)
             act = Activity(hit.ts, node, "network", text, text, hit.proof, is_equivalent=True)

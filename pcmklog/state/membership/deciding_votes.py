@@ -9,14 +9,13 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Store
-
-SLACK_S = 2.0
 
 
 class DecidingVote(NamedTuple):
@@ -41,7 +40,10 @@ def list_deciding_votes(store: Store) -> Iterator[DecidingVote]:
             wait, members = waits.last(node, now.ts), _list_members(now)
             if wait is None or wait.ts < before.ts or not members < _list_members(before):
                 continue
-            values = {interval.value for interval in select_intervals(quorum[node], now.ts - SLACK_S, now.ts + SLACK_S)}
+            values = {
+                interval.value
+                for interval in select_intervals(quorum[node], now.ts - SAME_MOMENT_S, now.ts + SAME_MOMENT_S)
+            }
             if values == {"yes"} and config.has_quorum(members, has_device_vote=False).is_quorate is False:
                 yield DecidingVote(node, now.ts, (now.id, wait.id))
 

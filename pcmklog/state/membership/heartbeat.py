@@ -4,7 +4,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.store import Store, once
 
-TAKEOVER_S = 60.0
+HEARTBEAT_TAKEOVER_S = 60.0  # from the loss of a peer until Heartbeat has taken over its resources
 ADDRESS = compile_lazily(r"\d+(?:\.\d+){3}")
 INITDEAD_S = 180.0  # seconds; a starting Heartbeat mostly waits 120 for its peers
 
@@ -48,7 +48,7 @@ def was_never_seen(store: Store, node: str, peer: str, ts: float) -> bool:
 
 def was_taken_over(store: Store, peer: str, ts: float | None) -> bool:
     """Return whether the takeover from a dead peer was completed."""
-    return ts is not None and _index_events(store)["taken"].has(peer, ts, ts + TAKEOVER_S)
+    return ts is not None and _index_events(store)["taken"].has(peer, ts, ts + HEARTBEAT_TAKEOVER_S)
 
 
 def was_declared_dead(store: Store, peer: str, ts: float) -> bool:

@@ -3,6 +3,7 @@
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.nodes.absences import read_absences
@@ -12,8 +13,7 @@ from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
 
-MIN_ALONE_S = 15.0  # in which two running nodes that can talk have found each other
-SLACK_S = 1.0
+MIN_ISOLATION_S = 15.0  # in which two running nodes that can talk have found each other
 
 
 class Isolation(NamedTuple):
@@ -27,7 +27,7 @@ class Isolation(NamedTuple):
 
 def find_isolation(store: Store, node: str, at: float) -> Isolation | None:
     """Return the isolation of the run of a time, unless it had joined by then."""
-    run = find_last_run(store, node, MESSAGING, at + SLACK_S)
+    run = find_last_run(store, node, MESSAGING, at + ROUNDING_S)
     if run is None or run.began is None:
         return None
     members = group_intervals(store, "members")
@@ -46,7 +46,7 @@ def find_isolation(store: Store, node: str, at: float) -> Isolation | None:
         has_logged_on = ends.get(other.node, -inf) >= left
         ended = coalesce(find_unseen_fencing(store, other), other.ended, inf if has_logged_on else -inf)
         both_ready = max(views[0].since, coalesce(other.ready, other.began, -inf))
-        if min(until, ends[node], ended) - both_ready >= MIN_ALONE_S:
+        if min(until, ends[node], ended) - both_ready >= MIN_ISOLATION_S:
             peers.add(other.node)
     return Isolation(node, run.began, tuple(sorted(peers)), views[0].proof) if peers else None
 
@@ -55,7 +55,7 @@ def find_unseen_fencing(store: Store, run: DaemonRunRow) -> float | None:
     """Return when a run was ended by the fencing of a peer that could not see it; its last line may be much older."""
     if run.how != "lost" or run.ended is None:
         return None
-    loss = _index_losses(store).first(run.node, run.ended - SLACK_S)
+    loss = _index_losses(store).first(run.node, run.ended - ROUNDING_S)
     if loss is None or loss.unseen_since is None:
         return None
     last_run = find_last_run(store, run.node, MESSAGING, loss.ts)

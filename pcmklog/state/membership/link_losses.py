@@ -5,6 +5,7 @@ from collections.abc import Collection
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Event
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.membership.links import find_return
@@ -14,10 +15,9 @@ from pcmklog.store import Store, once
 
 SIGNS = ("knet.link_down", "totem.token_late", "totem.token_lost", "heartbeat.link_dead")
 STALLS = ("totem.paused", "totem.not_scheduled", "totem.schedule_missed")
-SAME_LOSS_S = 60.0  # in which the signs of one loss follow the first
-LEAVE_S = 180.0  # from the first sign to the membership without a node
+LINK_LOSS_SIGNS_S = 60.0  # in which the signs of one loss follow the first
+LINK_LOSS_TO_LEAVE_S = 180.0  # from the first sign to the membership without a node
 ASSUMED_TOKEN_S = 10.0
-SLACK_S = 2.0  # by which the two sides of a cut differ in when they notice it
 
 
 class LinkLoss(NamedTuple):
@@ -50,9 +50,9 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
     delay_s = token_ms / 1000 if token_ms else ASSUMED_TOKEN_S
     place = bisect_left(times, times[min(places)] - delay_s)
     began = times[place]
-    nodes = {one.node or "" for one in signs[place : bisect_right(times, began + SAME_LOSS_S)]}
+    nodes = {one.node or "" for one in signs[place : bisect_right(times, began + LINK_LOSS_SIGNS_S)]}
     absences = _list_absences(store, began)
-    has_stalled = any(abs((one.ts or 0.0) - began) <= SAME_LOSS_S for one in store.events(*STALLS))
+    has_stalled = any(abs((one.ts or 0.0) - began) <= LINK_LOSS_SIGNS_S for one in store.events(*STALLS))
     is_explained = has_stalled or any(one.is_planned and one.left <= began for one in absences)
     lost = tuple(sorted({one.node for one in absences}))
     return LinkLoss(began, signs[place].id, delay_s, tuple(sorted(nodes)), lost, is_explained)
@@ -63,24 +63,35 @@ def find_link_return(store: Store, loss: LinkLoss) -> float | None:
     fall = store.known({loss.event}).get(loss.event)
     link_up = find_return(store, fall) if fall else None
     lost = sorted((one for one in _list_absences(store, loss.ts) if not one.is_planned), key=lambda one: one.left)
-    if not lost or (link_up or inf) < lost[0].left - SLACK_S:
+    if not lost or (link_up or inf) < lost[0].left - SAME_MOMENT_S:
         return link_up
     returns = [one.rejoined for one in lost if one.left < (lost[0].rejoined or inf)]
     return max(filter(None, returns), default=None) if all(returns) else None
 
 
 def _list_absences(store: Store, began: float) -> list[Absence]:
-    near = (one for one in read_absences(store) if began - SAME_LOSS_S <= one.left <= began + LEAVE_S)
+    near = (
+        one for one in read_absences(store) if began - LINK_LOSS_SIGNS_S <= one.left <= began + LINK_LOSS_TO_LEAVE_S
+    )
     return [one for one in near if one.rejoined is None or one.rejoined > began]
 
 
 def find_cut_off(store: Store, node: str, at: float) -> float | None:
     """Return since when a node had been cut off at a time: its peers lost it, and its own token timed out too."""
-    absence = find_absence(store, node, at + SLACK_S)
-    if absence is None or absence.lost is None or at - absence.lost > LEAVE_S or (absence.rejoined or at) < at:
+    absence = find_absence(store, node, at + SAME_MOMENT_S)
+    if (
+        absence is None
+        or absence.lost is None
+        or at - absence.lost > LINK_LOSS_TO_LEAVE_S
+        or (absence.rejoined or at) < at
+    ):
         return None
     signs, times = _list_signs(store)
-    near = signs[bisect_left(times, absence.lost - SAME_LOSS_S) : bisect_right(times, min(at, absence.lost + SLACK_S))]
+    near = signs[
+        bisect_left(times, absence.lost - LINK_LOSS_SIGNS_S) : bisect_right(
+            times, min(at, absence.lost + SAME_MOMENT_S)
+        )
+    ]
     timeout = next((one for one in reversed(near) if one.node == node and one.kind == "totem.token_lost"), None)
     if timeout is None or timeout.ts is None:
         return None

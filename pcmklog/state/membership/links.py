@@ -18,7 +18,7 @@ MTU_RESET = "knet.mtu_reset"
 UP = ("knet.link_up", MTU_RESET)  # a link that joins may log only the second
 TEARDOWN_S = 10.0  # from the unloading of Corosync's engines to the closing of its links
 CONFIGURED = ("knet.link_configured", "totem.link_configured")
-STANDING_S = 15.0  # links that fall within less time fall together
+LINKS_FALL_S = 15.0  # links that fall within less time fall together
 Pair = frozenset[str]
 
 
@@ -47,7 +47,7 @@ def list_dead_links(store: Store, fall: Event) -> list[DeadLink]:
     histories = _read_histories(store).get(pair, {})
     others = sorted({*histories, *filter(None, configured)} - {fall.fields.get("link", "")})
     found = [find_outage(link, pair, histories.get(link, ()), configured.get(link), fall.ts) for link in others]
-    dead = [one for one in found if one and fall.ts - one.since > STANDING_S]
+    dead = [one for one in found if one and fall.ts - one.since > LINKS_FALL_S]
     return dead if len(dead) == len(others) else []
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.common.windows import MEMBERSHIP_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event
 from pcmklog.state.membership.members import map_member_names, resolve_node_ids
@@ -13,7 +14,6 @@ RING = "totem.membership_formed"
 STATE_KINDS = ("node.state", "node.status")
 JOIN_KINDS = ("plugin.member_new", "heartbeat.node_up", "remote.announced")
 DEPARTURE_KINDS = ("plugin.member_lost", "heartbeat.node_dead", "controller.remote_lost")
-LAYERS_APART_S = 30.0
 
 
 class MemberLine(NamedTuple):
@@ -39,7 +39,7 @@ def find_member_line(lines: TimeIndex, node: str, since: float, until: float) ->
     Pacemaker's daemons also call a node lost when only its Pacemaker has stopped.
     """
     first = lines.first(node, since, until)
-    near = lines.between([node], first.ts, min(first.ts + LAYERS_APART_S, until)) if first else ()
+    near = lines.between([node], first.ts, min(first.ts + MEMBERSHIP_LINES_S, until)) if first else ()
     found: MemberLine | None = next((line for line in near if not line.is_of_pacemaker), first)
     return found
 

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows, make_row
@@ -20,12 +21,9 @@ from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Query, Row, Store, once
 
-CONSENSUS_S = 30.0  # seconds from the loss of the token to the membership without the lost member
-SAME_MEMBERSHIP_S = 2.0  # seconds in which the lines of one membership stand
-LEAVE_S = 5.0  # seconds from the shutdown of a member to the membership without it
+ORDERLY_LEAVE_S = 5.0  # seconds from the shutdown of a member to the membership without it
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
-TICK_S = 0.001  # seconds from a loss to a return that was logged in the same second
 ONE_MEMBERSHIP_S = 0.5  # reported back so soon, a peer left and joined at once, as after a pause of the observer
 STOP_S = 120.0  # seconds before its leave in which a node's stop may have begun
 ONE_LOST = ("plugin.member_lost", "heartbeat.node_dead", "clm.members_left")  # they have a line for each member
@@ -99,7 +97,9 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
     reported = [
         MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), unexpected=gone.unexpected, is_reported=True)
         for gone in list_reported_losses(store, known, formed, abrupt)
-        if not has_time_between(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
+        if not has_time_between(
+            times.get((gone.observer, gone.peer), ()), gone.ts - MEMBERSHIP_LINES_S, gone.ts + MEMBERSHIP_LINES_S
+        )
         and not _never_joined(store, gone.observer, gone.peer, gone.ts)
         and not _stayed_member(store, gone.observer, gone.peer, gone.ts)
     ]
@@ -115,7 +115,7 @@ def _date_return(store: Store, loss: MemberLoss, *, by_manager: bool = False) ->
     if join is None:
         return loss
     was_never_gone = join.event in loss.events or (by_manager and join.ts - loss.ts < ONE_MEMBERSHIP_S)
-    return loss._replace(back=loss.ts if was_never_gone else max(join.ts, loss.ts + TICK_S))
+    return loss._replace(back=loss.ts if was_never_gone else max(join.ts, loss.ts + ORDER_STEP_S))
 
 
 def _never_joined(store: Store, observer: str, peer: str, ts: float) -> bool:
@@ -126,9 +126,9 @@ def _never_joined(store: Store, observer: str, peer: str, ts: float) -> bool:
     run = next(index_messaging_runs(store).list_running(observer, ts), None)
     if run is None or run.began is None:
         return False
-    lists = select_intervals(_member_lists(store)[observer], run.began, ts + TICK_S)
+    lists = select_intervals(_member_lists(store)[observer], run.began, ts + ORDER_STEP_S)
     members = {name for interval in lists for name in interval.value.split(", ")}
-    is_complete = bool(lists) and lists[0].since - run.began <= CONSENSUS_S
+    is_complete = bool(lists) and lists[0].since - run.began <= MEMBERSHIP_LINES_S
     return is_complete and peer not in members and members <= {row.name for row in store.table("node")}
 
 
@@ -138,8 +138,8 @@ def _stayed_member(store: Store, observer: str, peer: str, ts: float) -> bool:
     if run is None or run.last is None or run.last <= ts:  # the member lists may be missing from the logs
         return False
     for node, other in ((observer, peer), (peer, observer)):
-        lists = select_intervals(_member_lists(store)[node], ts - CONSENSUS_S, ts + CONSENSUS_S)
-        is_covered = bool(lists) and lists[-1].until >= ts + CONSENSUS_S
+        lists = select_intervals(_member_lists(store)[node], ts - MEMBERSHIP_LINES_S, ts + MEMBERSHIP_LINES_S)
+        is_covered = bool(lists) and lists[-1].until >= ts + MEMBERSHIP_LINES_S
         if not (is_covered and all(other in members.value.split(", ") for members in lists)):
             return False
     return True
@@ -201,14 +201,14 @@ class _Observer:
             self.listing = event.kind
         elif (self.listing if event.kind == "clm.member" else event.kind) in ONE_LOST:
             left = {name_member(event, self.known)} - NAMELESS
-        if event.kind in UNEXPECTED or ts - self.token <= CONSENSUS_S:
+        if event.kind in UNEXPECTED or ts - self.token <= MEMBERSHIP_LINES_S:
             self._record_loss(left, event, ts)
 
     def _record_loss(self, peers: set[str], event: Event, ts: float) -> None:
-        near = ts - self.formed[0] < SAME_MEMBERSHIP_S
+        near = ts - self.formed[0] < MEMBER_LIST_DELAY_S
         formed, joined = ((self.formed[1],), self.formed[2]) if near else ((), set())
         for peer in sorted(peers - {self.node}):
-            if ts - self.stopped.get(peer, NEVER) <= LEAVE_S:
+            if ts - self.stopped.get(peer, NEVER) <= ORDERLY_LEAVE_S:
                 continue
             at = self._find_recent_loss(peer, ts)
             if at is None:
@@ -223,7 +223,7 @@ class _Observer:
         """Return the index of the loss that another line of the same membership reported."""
         found = None
         for place in range(len(self.losses) - 1, -1, -1):
-            if ts - self.losses[place].ts >= SAME_MEMBERSHIP_S:
+            if ts - self.losses[place].ts >= MEMBER_LIST_DELAY_S:
                 break
             if self.losses[place].peer == peer:
                 found = place
@@ -232,7 +232,7 @@ class _Observer:
 
 def _find_end(store: Store, loss: MemberLoss) -> float:
     """Return until when an observer ran on without the peer: the peer came back, or the observer was restarted."""
-    restart = read_returns(store)[loss.observer].find_first(["corosync"], loss.ts + TICK_S, loss.back)
+    restart = read_returns(store)[loss.observer].find_first(["corosync"], loss.ts + ORDER_STEP_S, loss.back)
     return restart.ts if restart else loss.back
 
 
@@ -245,7 +245,7 @@ def _group_mutual_losses(store: Store, found: list[MemberLoss]) -> list[list[Mem
         mutual = any(
             max(other.ts, loss.ts) < min(_find_end(store, other), _find_end(store, loss))
             for other in select_losses(
-                seen.get((loss.peer, loss.observer), ()), loss.ts - CONSENSUS_S, loss.ts + CONSENSUS_S
+                seen.get((loss.peer, loss.observer), ()), loss.ts - MEMBERSHIP_LINES_S, loss.ts + MEMBERSHIP_LINES_S
             )
         )
         if mutual and groups and loss.ts - groups[-1][-1].ts <= PARTITION_SIDES_S:
@@ -273,9 +273,9 @@ def _find_one_sided_losses(
     across = {loss.observer: {one.peer for one in group if one.observer == loss.observer} for loss in group}
     return [
         loss
-        for loss in select_losses(lasting, group[0].ts - SAME_MEMBERSHIP_S, group[-1].ts + SAME_MEMBERSHIP_S)
+        for loss in select_losses(lasting, group[0].ts - MEMBER_LIST_DELAY_S, group[-1].ts + MEMBER_LIST_DELAY_S)
         if loss not in group
-        and any(one.observer == loss.observer and abs(one.ts - loss.ts) <= SAME_MEMBERSHIP_S for one in group)
+        and any(one.observer == loss.observer and abs(one.ts - loss.ts) <= MEMBER_LIST_DELAY_S for one in group)
         and not any((other, loss.peer) in missed for other in across[loss.observer])
     ]
 
@@ -312,8 +312,8 @@ class PlannedStops:
 
     def was_stopping(self, node: str, ts: float, before: float = STOP_S, after: float = 3.0) -> bool:
         """Return whether the node was being stopped at this time, or had just been and has not run for long since."""
-        restart = self._starts.last(node, ts - CONSENSUS_S)
-        since = max(ts - before, restart.ts + TICK_S) if restart else ts - before
+        restart = self._starts.last(node, ts - MEMBERSHIP_LINES_S)
+        since = max(ts - before, restart.ts + ORDER_STEP_S) if restart else ts - before
         return has_time_between(self.times.get(node, ()), since, ts + after)
 
     def list_stopping(self, ts: float, before: float, after: float = 3.0) -> list[str]:

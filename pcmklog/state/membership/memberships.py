@@ -4,13 +4,13 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import MEMBERSHIP_LINES_S
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.store import Row, Store
 
 FORMED = "totem.membership_formed"
 STABLE = "plugin.membership_stable"  # the plugin knows the ring that Corosync 1.x does not name
-SAME_MEMBERSHIP_S = 30.0  # seconds after which the same ring or members are another membership
 BATCH_ROWS = 1000  # rows, all of which DuckDB looks at to learn what their lists hold
 
 
@@ -24,7 +24,7 @@ def fill_memberships(store: Store) -> None:
     latest: dict[tuple[str | None, ...], list[Row]] = {}
     for view in sorted(views, key=lambda view: (view.ts, view.id)):
         key = view.ring, *view.members  # rings of the plugin are numbers alone
-        if key not in latest or view.ts - latest[key][-1].ts > SAME_MEMBERSHIP_S:
+        if key not in latest or view.ts - latest[key][-1].ts > MEMBERSHIP_LINES_S:
             latest[key] = []
             found.append(latest[key])
         latest[key].append(view)

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import MEMBERSHIP_LINES_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import get_first_field, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -14,8 +15,7 @@ from pcmklog.store import Row, Store
 VICTIM_KINDS = ("fenced.victim", "fenced.fencing", "rgmanager.service_taken_over")
 NO_PART, AT_START = "no longer part of the cluster", "post_join_delay"
 MEMBER_FAILED = compile_lazily(r"failed there|resource failure")  # why a node is fenced that is still a member
-COROSYNC_LINES_S = 30.0  # seconds in which Corosync's own lines of a loss stand
-SAME_LOSS_S = 3.0  # seconds in which the daemons of one node tell of one loss
+LOCAL_LOSS_REPORTS_S = 3.0  # in which the daemons of one node report one loss
 # What says that a node was being shut down, or had been turned off on purpose.
 PLANNED = (
     "node.shutdown_scheduled", "controller.peer_stop_requested", "node.gone_as_planned", "node.expected",
@@ -53,9 +53,11 @@ def list_reported_losses(
     nameless = any(peer.isdigit() for peer in planned)  # whoever that is: it may be the one that is gone
     for gone in _merge_reports(sort_rows(_list_reports(store), "ts", "id"), known):
         is_in_corosync_log = has_time_between(
-            formed.get(gone.observer, ()), gone.ts - COROSYNC_LINES_S, gone.ts + COROSYNC_LINES_S
+            formed.get(gone.observer, ()), gone.ts - MEMBERSHIP_LINES_S, gone.ts + MEMBERSHIP_LINES_S
         )
-        gone.unexpected |= has_time_between(abrupt.get(gone.observer, ()), gone.ts - SAME_LOSS_S, gone.ts + SAME_LOSS_S)
+        gone.unexpected |= has_time_between(
+            abrupt.get(gone.observer, ()), gone.ts - LOCAL_LOSS_REPORTS_S, gone.ts + LOCAL_LOSS_REPORTS_S
+        )
         unplanned = chosen and not is_in_corosync_log and not nameless and gone.peer not in planned
         if unplanned or (gone.unexpected and (chosen or not is_in_corosync_log)):
             yield gone
@@ -79,7 +81,7 @@ def _merge_reports(rows: Iterable[Row], known: Mapping[str, str]) -> list[Report
         ts = VIRTUAL_EPOCH + number * 0.01 if row.ts is None else row.ts
         peer = known.get(row.peer, row.peer)
         last = latest.get((row.observer, peer))
-        if last is not None and ts - last.ts <= SAME_LOSS_S:
+        if last is not None and ts - last.ts <= LOCAL_LOSS_REPORTS_S:
             last.events.append(row.id)
             last.unexpected |= row.unexpected
         elif peer and peer != row.observer:
@@ -111,10 +113,14 @@ def _list_reports(store: Store) -> Iterator[Row]:
         other_state = kind in STATE_KINDS and state not in ("lost", "DOWN")
         if other_state or AT_START in event.text or (kind == "fenced.fencing" and never_came):
             continue
-        is_missed = event.ts is None or missed.has(peer, event.ts - SAME_LOSS_S, event.ts + SAME_LOSS_S)
+        is_missed = event.ts is None or missed.has(
+            peer, event.ts - LOCAL_LOSS_REPORTS_S, event.ts + LOCAL_LOSS_REPORTS_S
+        )
         unexpected = (
             kind in VICTIM_KINDS
-            or (state == "lost" and event.ts is not None and missed.has(peer, event.ts, event.ts + SAME_LOSS_S))
+            or (
+                state == "lost" and event.ts is not None and missed.has(peer, event.ts, event.ts + LOCAL_LOSS_REPORTS_S)
+            )
             or (kind == "cpg.left" and "cluster exit" in (get_first_field(event, "reason") or ""))
             or (kind == "node.unclean" and (NO_PART in event.text or (peer in scheduled and is_missed)))
         )

@@ -10,7 +10,7 @@ from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
-JOINING_S = 60.0  # between the startup of a new node and its entry in the CIB
+NEW_NODE_ENTRY_S = 60.0  # between the startup of a new node and its entry in the CIB
 
 
 @once
@@ -43,23 +43,25 @@ def date_additions(store: Store) -> dict[str, float]:
         for edit in update.edits:
             if (edit.how, edit.tag) == ("added", "node") and "uname" in edit.values:
                 node = edit.values["uname"]
-                is_known = node == update.node or _was_member(store, node, update.ts - JOINING_S)
+                is_known = node == update.node or _was_member(store, node, update.ts - NEW_NODE_ENTRY_S)
                 found.setdefault(node, -inf if is_known or _has_started(store, update.node, update.ts) else update.ts)
     return {node: added for node, added in found.items() if added > -inf}
 
 
 def is_outside_tenure(store: Store, node: str, since: float, until: float) -> bool:
     """Return whether a node had been removed before a time range, or was only added after it."""
-    return date_removals(store).get(node, inf) < since or until < date_additions(store).get(node, -inf) - JOINING_S
+    return (
+        date_removals(store).get(node, inf) < since or until < date_additions(store).get(node, -inf) - NEW_NODE_ENTRY_S
+    )
 
 
 def _has_started(store: Store, node: str | None, at: float) -> bool:
     """Return whether a node had just started: it logs all that its old copy of the CIB lacked as added."""
-    return any(run.node == node and 0 <= at - coalesce(run.began, inf) <= JOINING_S for run in read_runs(store))
+    return any(run.node == node and 0 <= at - coalesce(run.began, inf) <= NEW_NODE_ENTRY_S for run in read_runs(store))
 
 
 def _was_member(store: Store, node: str, before: float) -> bool:
     has_run = any(run.node == node and coalesce(run.began, -inf) < before for run in read_runs(store))
     return has_run or any(
-        absence.node == node and absence.left < before + JOINING_S for absence in read_absences(store)
+        absence.node == node and absence.left < before + NEW_NODE_ENTRY_S for absence in read_absences(store)
     )

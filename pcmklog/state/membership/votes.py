@@ -10,7 +10,7 @@ from pcmklog.state.config.corosync import CorosyncConfig, Quorum, count_majority
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Row, Store
 
-STEADY_S = 5.0  # seconds: what is shorter is a change under way
+STEADY_VOTES_S = 5.0  # a shorter state is only a change in progress
 MOVING_VOTES = ("last_man_standing", "auto_tie_breaker", "allow_downscale")
 
 
@@ -88,7 +88,7 @@ def _list_steady_intervals(store: Store) -> Iterator[Row]:
         for quorum in select_intervals(own, -inf, inf):
             for one in select_intervals(members[node], quorum.since, quorum.until):
                 ts = max(quorum.since, one.since)
-                if min(quorum.until, one.until) - ts >= STEADY_S:
+                if min(quorum.until, one.until) - ts >= STEADY_VOTES_S:
                     yield make_row(
                         node=node,
                         logged=quorum.value,

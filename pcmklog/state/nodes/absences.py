@@ -9,9 +9,11 @@ from itertools import count
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import EARLY_BOOT_LINES_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row
 from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
+from pcmklog.state.membership.member_losses import ORDERLY_LEAVE_S
 from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
@@ -23,11 +25,8 @@ from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
 AbsenceKind = Literal["shutdown", "lost", "fenced", "failed"]
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
-REBOOT_S = 30.0  # by which a boot may precede the news of the loss or the fencing
+QUICK_REBOOT_S = 30.0  # a virtual machine can boot within this time, even before its loss or fencing is reported
 REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
-SHUTDOWN_S = 5.0  # in which a node and its peers log that it left
-LATE_SYSLOG_S = 10.0  # after a node has joined, in which its boot may still be logged
 
 
 class Absence(NamedTuple):
@@ -137,13 +136,13 @@ def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, returns: Returns) -
         fencing = _find_fencing(node, left, until, fencings)
         fenced, number = (fencing.ts, fencing.fencing) if fencing else (None, None)
         end = max(until, coalesce(fenced, until))
-        is_orderly = _has_left_in_order(own.between([node], left, left + SHUTDOWN_S), left)
+        is_orderly = _has_left_in_order(own.between([node], left, left + ORDERLY_LEAVE_S), left)
         departures = [leave.departure for leave in own.between([node], left, end) if leave.departure]
         # A Corosync that dies takes Pacemaker along, whose stop then looks like a shutdown.
         is_own = first.fencing is None and first.departure is None
         lost = next((one.ts for one in departures if not one.is_planned or (is_own and not first.is_planned)), None)
-        since = max(joined, left - (0.0 if is_own or is_orderly else REBOOT_S))
-        boot, joined = returns.find_boot(since, until + LATE_SYSLOG_S, fenced), until
+        since = max(joined, left - (0.0 if is_own or is_orderly else QUICK_REBOOT_S))
+        boot, joined = returns.find_boot(since, until + EARLY_BOOT_LINES_S, fenced), until
         kind = _judge_kind(lost, fenced, is_orderly=is_orderly)
         observers = tuple(dict.fromkeys(one.observer for one in departures))
         yield Absence(
@@ -168,7 +167,7 @@ def _judge_kind(lost: float | None, fenced: float | None, *, is_orderly: bool) -
 def _find_fencing(node: str, since: float, joined: float, fencings: TimeIndex) -> Row | None:
     """Return the first fencing from a time on that was asked for before a join; its result may come after that."""
     fencing = fencings.first(node, since, joined + REJECTED_S)
-    return fencing if fencing and fencing.asked <= joined + SLACK_S else None
+    return fencing if fencing and fencing.asked <= joined + SAME_MOMENT_S else None
 
 
 def _find_lasting_join(node: str, left: float, joins: TimeIndex, leaves: TimeIndex, fencings: TimeIndex) -> Row | None:

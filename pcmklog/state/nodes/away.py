@@ -18,7 +18,7 @@ How = Literal["stopped", "not started", "lost", "separated", "no pacemaker", "fa
 """It was shut down in order; it booted without the cluster; it failed or was fenced; its Corosync started and did not
 join; only its Corosync runs; the cluster was started there and did not stay up; its Pacemaker runs and
 has not joined."""
-STARTUP_S = 10.0  # after a boot, by when an enabled Corosync has logged its start
+ENABLED_START_S = 10.0  # after a boot, by when an enabled Corosync has logged its start
 ENDING_S = 5.0  # after a node has left, in which a failure of its units is part of that
 
 
@@ -65,7 +65,7 @@ def _describe_absence(store: Store, absence: Absence, at: float) -> Away:
         return Away(absence.node, "separated", left, corosync.began_event, corosync.began, is_lasting)
     if (
         absence.booted is not None
-        and absence.booted + STARTUP_S <= at
+        and absence.booted + ENABLED_START_S <= at
         and not (corosync and coalesce(corosync.began, -inf) > absence.left)
     ):
         event = corosync.ended_event if corosync else None

@@ -9,21 +9,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import Any, NamedTuple
 
+from pcmklog.common.windows import LOSS_TO_FENCING_S, MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, SAME_LOSS_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
+from pcmklog.state.nodes.absences import QUICK_REBOOT_S
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
-QUORUM_DELAY_S = 2.0  # after a loss, by which the observer knows whether it has quorum
-SAME_LOSS_S = 10.0  # in which the members see one loss
-REPORT_DELAY_S = 30.0  # between a member list and the other lines about the same loss
-REBOOT_S = 30.0  # from its fencing to the boot of a node
-FENCING_S = 600.0  # between the loss of a node and its fencing
 TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
 STALLED_S = 300.0  # from the start of a shutdown to the request to fence the node for it
 LATE_STOP_S = 60.0  # after its fencing, in which a node that lives on stops by itself
@@ -56,7 +53,8 @@ def fill_departures(store: Store) -> None:
             for peer in sorted(before - now - {observer}):
                 gone[peer] = {
                     "node": peer, "observer": observer, "ts": view.since, "event": view.proof, "back": None,
-                    "back_event": None, "quorate": get_value_at(quorum[observer], view.since + QUORUM_DELAY_S) == "yes",
+                    "back_event": None,
+                    "quorate": get_value_at(quorum[observer], view.since + MEMBER_LIST_DELAY_S) == "yes",
                 }  # fmt: skip
                 rows.append(gone[peer])
     for row, is_heeded in zip(rows, judge_losses(store, [(row["observer"], row["ts"]) for row in rows]), strict=True):
@@ -70,7 +68,7 @@ def judge_losses(store: Store, losses: Sequence[tuple[str, float]]) -> list[bool
     A side without quorum misses the others too: where one with quorum saw a loss, only such count at that time.
     """
     quorum = group_intervals(store, "quorum")
-    quorate = [get_value_at(quorum[observer], ts + QUORUM_DELAY_S) == "yes" for observer, ts in losses]
+    quorate = [get_value_at(quorum[observer], ts + MEMBER_LIST_DELAY_S) == "yes" for observer, ts in losses]
     sure = sorted(ts for (_, ts), has_quorum in zip(losses, quorate, strict=True) if has_quorum)
     return [
         has or not has_time_between(sure, ts - SAME_LOSS_S, ts + SAME_LOSS_S)
@@ -116,14 +114,14 @@ def _list_logged_losses(store: Store) -> Iterator[Departure]:
         loss
         for loss in list_unexpected_losses(store)
         if loss.back > loss.ts
-        and not listed.has(f"{loss.observer} {loss.peer}", loss.ts - REPORT_DELAY_S, loss.ts + REPORT_DELAY_S)
+        and not listed.has(f"{loss.observer} {loss.peer}", loss.ts - MEMBERSHIP_LINES_S, loss.ts + MEMBERSHIP_LINES_S)
     ]
     if not losses:
         return
     heeded = judge_losses(store, [(row.observer, row.ts) for row in (*losses, *rows)])
     quorum, at_once = group_intervals(store, "quorum"), Counter((loss.observer, round(loss.ts)) for loss in losses)
     for loss, is_heeded in zip(losses, heeded, strict=False):
-        has_quorum = get_value_at(quorum[loss.observer], loss.ts + QUORUM_DELAY_S) == "yes"
+        has_quorum = get_value_at(quorum[loss.observer], loss.ts + MEMBER_LIST_DELAY_S) == "yes"
         if is_heeded and (has_quorum or at_once[loss.observer, round(loss.ts)] == 1):
             back = None if loss.back == inf else loss.back
             yield Departure(loss.peer, loss.observer, loss.ts, loss.events[0], back, loss.is_reported)
@@ -143,8 +141,10 @@ def _is_seen_by_loser(departure: Departure, resets: TimeIndex, returns: TimeInde
     """Return whether the loser of a fence race missed the winner, which never left."""
     ts, back = departure.ts, coalesce(departure.back, inf)
     joined = returns.last(departure.node, ts - SAME_LOSS_S)  # a reset before that is another story
-    is_reset = resets.has(departure.node, max(ts - FENCING_S, joined.ts if joined else -inf), min(back, ts + FENCING_S))
-    return resets.has(departure.observer, ts, min(back, ts + REBOOT_S)) and not is_reset
+    is_reset = resets.has(
+        departure.node, max(ts - LOSS_TO_FENCING_S, joined.ts if joined else -inf), min(back, ts + LOSS_TO_FENCING_S)
+    )
+    return resets.has(departure.observer, ts, min(back, ts + QUICK_REBOOT_S)) and not is_reset
 
 
 def _stayed_silent(store: Store, departure: Departure) -> bool:
@@ -175,7 +175,7 @@ def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Dep
         is_back = last is not None and last.back is not None and last.ts >= began.get(row.node, inf)
         restart = read_returns(store)[row.node].find_last(["corosync"], until[row.node] - TRAIL_S, row.ts - SAME_LOSS_S)
         is_back = is_back or restart is not None
-        is_lost = is_back and silent.has(row.observer, row.ts - QUORUM_DELAY_S, row.ts + QUORUM_DELAY_S)
+        is_lost = is_back and silent.has(row.observer, row.ts - MEMBER_LIST_DELAY_S, row.ts + MEMBER_LIST_DELAY_S)
         yield row._replace(is_planned=row.ts <= until[row.node] and not is_lost)
 
 

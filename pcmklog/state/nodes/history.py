@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence, read_absences
@@ -18,7 +19,6 @@ from pcmklog.state.nodes.node_losses import date_absence
 from pcmklog.state.nodes.returns import Returns, read_returns
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
-from pcmklog.state.status.observations import SLACK_S
 from pcmklog.store import Query, Store, once
 
 Status = Literal["online", "offline", "unknown"]
@@ -93,7 +93,7 @@ class NodeHistory:
     def find_status(self, at: float, shown: NodeStatus | None = None, *, has_running_peer: bool = False) -> NodeStatus:
         """Return the status at a time: as status output or a CIB has `shown` it, unless a later change is logged."""
         logged = self._judge_logs(at, has_running_peer=has_running_peer)
-        return shown if shown and logged.since < shown.since - SLACK_S else logged
+        return shown if shown and logged.since < shown.since - SAME_MOMENT_S else logged
 
     def _judge_logs(self, at: float, *, has_running_peer: bool) -> NodeStatus:
         controller, rejoined = self.find_controller(at), -inf
@@ -123,7 +123,9 @@ def _find_first(lines: Sequence[Logged], since: float, until: float) -> Logged |
 
 def _has_outlived(controller: ControllerSpan, gone: float, *, is_fenced: bool) -> bool:
     """Return whether a controller runs on after its node left; after a fencing only a new one can."""
-    return controller.is_running and (controller.since > gone or (not is_fenced and controller.until > gone + SLACK_S))
+    return controller.is_running and (
+        controller.since > gone or (not is_fenced and controller.until > gone + SAME_MOMENT_S)
+    )
 
 
 @once

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import BOOT_S, SYSLOG_START_S
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.attributes.history import find_last_change, get_time
-from pcmklog.state.config.start_states import JOINED, WRITE_S
-from pcmklog.state.host.boots.boot_spans import BOOT_S
+from pcmklog.state.config.start_states import JOINED, START_STATE_WRITE_S
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
@@ -20,9 +20,8 @@ from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.state.status.observations import list_observations
 from pcmklog.store import Store
 
-STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
+USUAL_CLUSTER_START_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
-LATE_LINE_S = 5.0  # by which the line of a boot may follow the start of Corosync
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
 Reason = Literal["not started", "disabled", "stopped", "standby", "start state", "unconfirmed start state"]
 
@@ -61,7 +60,7 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
             return
         if commands:
             yield LeftOut(node, "disabled", booted, commands[-1].proof)
-        elif coverage.covers(booted, STARTUP_S):
+        elif coverage.covers(booted, USUAL_CLUSTER_START_S):
             boots = [event.id for event in store.events(*BOOTS, node=node) if event.ts == booted]
             yield from (LeftOut(node, "not started", booted, event) for event in boots[:1])
         return
@@ -80,7 +79,11 @@ def _find_logged_standby(store: Store, node: str) -> LeftOut | None:
     for last in select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]:
         if last.value != "yes" or _has_left(store, node, last.since):
             return None
-        forced = [event for event in store.events(JOINED, node=node) if abs((event.ts or inf) - last.since) <= WRITE_S]
+        forced = [
+            event
+            for event in store.events(JOINED, node=node)
+            if abs((event.ts or inf) - last.since) <= START_STATE_WRITE_S
+        ]
         if forced:
             return LeftOut(node, "start state", last.since, forced[-1].id)
         if find_coverage(store).covers(last.since, MAINTENANCE_S, node):
@@ -107,7 +110,7 @@ def _has_left(store: Store, node: str, since: float) -> bool:
 
 def _is_still_in_standby(store: Store, node: str, joined: float) -> bool | None:
     """Return what later changes, starts of resources and status output say of a standby; None if they are silent."""
-    written, change = joined + WRITE_S, find_last_change(store, "standby", node, inf)
+    written, change = joined + START_STATE_WRITE_S, find_last_change(store, "standby", node, inf)
     if change and get_time(change) > written and not parse_bool(change.value):
         return False
     if any(run.node == node and (run.since or -inf) > written for run in list_runs(store)):
@@ -120,4 +123,4 @@ def is_left_out_by_boot(store: Store, away: Away) -> bool:
     """Return whether the Corosync of a node without Pacemaker came up with a boot, which may be logged later."""
     boots = [row.ts for row in store.table("boot") if row.node == away.node]
     boots += (event.ts for event in store.events(*BOOTS, node=away.node))
-    return any(at and away.since < at and -LATE_LINE_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)
+    return any(at and away.since < at and -SYSLOG_START_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)

@@ -10,13 +10,14 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import FENCING_RACE_S, LOSS_DETECTION_S, LOSS_TO_FENCING_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
-from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
+from pcmklog.state.nodes.absences import QUICK_REBOOT_S, Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.nodes.returns import read_returns
@@ -25,14 +26,9 @@ from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
 
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 TOKEN_HOLD_SHARE = 0.2
 """The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
-CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
-REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the token
-QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
-FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
-RACE_S = 30.0  # that a fence device may take
+MAX_QUIET_BOUND_S = 600.0  # a log that was quiet for longer gives no useful bound
 BOOTING_S = 15.0  # from the first line of a boot to the start of Corosync
 MAX_SEARCHED = 20
 """Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
@@ -141,7 +137,7 @@ def date_absence(store: Store, absence: Absence) -> float:
         return absence.left
     if (absence.node, absence.left) in _list_logged_ends(store):
         return absence.left
-    onset = _index_onsets(store).first(absence.node, absence.left - SLACK_S)
+    onset = _index_onsets(store).first(absence.node, absence.left - SAME_MOMENT_S)
     return max(absence.left, min(known, onset.ts if onset else known))
 
 
@@ -163,13 +159,13 @@ def _collect_signs(store: Store) -> Iterator[_Signs]:
 
     def take_boot(node: str, since: float, until: float) -> Row | None:
         boot = near_boots.first(node, since)
-        return boots.pop(boot.id, None) if boot and boot.last <= until + SLACK_S else None
+        return boots.pop(boot.id, None) if boot and boot.last <= until + SAME_MOMENT_S else None
 
     for absence in read_absences(store):
         for row in select_departures(store, absence)[:1]:
             fenced, back = fencings.pop(absence.fencing or 0, None), coalesce(row.back, absence.rejoined, inf)
             until = max(back, fenced.ended or back) if fenced else back  # it may rejoin before the device acts
-            yield _Signs(row.node, row, fenced, take_boot(row.node, row.ts - REBOOT_S, until))
+            yield _Signs(row.node, row, fenced, take_boot(row.node, row.ts - QUICK_REBOOT_S, until))
     for fencing in fencings.values():
         notified = coalesce(fencing.notified, fencing.ended)
         yield _Signs(
@@ -249,7 +245,7 @@ class _LossDater:
             return onset._replace(earliest=last)
         if paused := self._find_pause(node, since):
             return onset._replace(earliest=paused)
-        if silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
+        if silence and self._tokens.has(node, silence.expired - SAME_MOMENT_S, silence.expired + SAME_MOMENT_S):
             # It lost its peers as they lost it: clients may have been cut off as well.
             return onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
         return onset
@@ -257,41 +253,43 @@ class _LossDater:
     def _add_observation(self, onset: Onset, departure: Departure | None, noticed: float | None, since: float) -> Onset:
         """Return the onset with the time when the cluster noticed the loss and the precision of the observers' logs."""
         observers = {departure.observer} if departure else {*self._nodes}
-        if noticed is not None and noticed < since - FENCING_S:  # it ran on for long
+        if noticed is not None and noticed < since - LOSS_TO_FENCING_S:  # it ran on for long
             noticed = None
         return onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
 
     def _has_risen(self, node: str, noticed: float, off: float) -> bool:
         """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
-        start = read_returns(self._store)[node].find_first(["corosync"], noticed + SLACK_S, off + SLACK_S)
+        start = read_returns(self._store)[node].find_first(["corosync"], noticed + SAME_MOMENT_S, off + SAME_MOMENT_S)
         return bool(start and (load_event_times(self._store)[node].last(before=start.ts - BOOTING_S) or 0.0) < noticed)
 
     def _find_pause(self, node: str, ended: float) -> float | None:
         """Return since when the whole machine had stood still, if it did shortly before its end."""
         whole = (pause for pause in find_pauses(self._store) if pause.extent in ("machine", "all-silent"))
         own = ((pause.ended, pause.seconds) for pause in whole if pause.node == node and pause.ended)
-        return next((woke - seconds for woke, seconds in own if 0 <= ended - woke <= REBOOT_S), None)
+        return next((woke - seconds for woke, seconds in own if 0 <= ended - woke <= QUICK_REBOOT_S), None)
 
     def _is_managed(self, departure: Departure) -> bool:
         """Return whether the daemons that log the results of operations outlived the departure."""
         back = coalesce(departure.back, inf)
         # A node that its fencing has spared keeps running, even if its Pacemaker has nothing more to log.
         is_spared = departure.node in list_spared_nodes(self._store)
-        runs = self._minders.between([departure.node], departure.ts + (-SLACK_S if is_spared else SLACK_S), inf)
+        runs = self._minders.between(
+            [departure.node], departure.ts + (-SAME_MOMENT_S if is_spared else SAME_MOMENT_S), inf
+        )
         return any((run.began or 0.0) <= departure.ts and (run.ts < back or run.how != "lost") for run in runs)
 
     def _has_survived(self, node: str, missed: float, last: float | None) -> bool:
         """Return whether the machine ran on: it logged after its peers missed it, or logged the end of Corosync."""
         if last is None:
             return False
-        slack = SLACK_S + self._errors.get(node, 0.0)
-        return last > missed + slack or self._survivals.has(node, last - REBOOT_S, last)
+        slack = SAME_MOMENT_S + self._errors.get(node, 0.0)
+        return last > missed + slack or self._survivals.has(node, last - QUICK_REBOOT_S, last)
 
     def _was_cut_off(self, node: str, missed: float | None, last: float | None) -> bool:
         """Return whether the log of a node ends with the loss of its network, which explains why it was missed."""
-        if missed is None or last is None or abs(missed - last) > CONSENSUS_S:
+        if missed is None or last is None or abs(missed - last) > LOSS_DETECTION_S:
             return False
-        return self._link_losses.has(node, last - SLACK_S, last)
+        return self._link_losses.has(node, last - SAME_MOMENT_S, last)
 
     def _find_noticed(self, signs: _Signs, *, is_unseen: bool) -> float | None:
         """Return when the cluster found that the node was gone; None if the node ran until it was fenced.
@@ -302,14 +300,14 @@ class _LossDater:
         asked = coalesce(fencing.wanted, fencing.ended) if fencing else None
         if fencing is None or asked is None:
             return signs.departed
-        until = asked + SLACK_S
+        until = asked + SAME_MOMENT_S
         if is_unseen or not fencing.is_startup:  # the target of another startup fencing may have been down for long
             until = min(until, _find_result_end(fencing))
         if signs.departure:
             return signs.departure.ts if signs.departure.ts <= until else None
         if is_unseen:
             return None
-        reports = self._reports.between([signs.node], asked - REBOOT_S, until)
+        reports = self._reports.between([signs.node], asked - QUICK_REBOOT_S, until)
         return next((float(row.ts) for row in reports), None)
 
     def _find_silence(self, signs: _Signs, noticed: float | None) -> _Silence | None:
@@ -317,12 +315,12 @@ class _LossDater:
         peers = [node for node in self._nodes if node != signs.node]
         if noticed is not None:
             observers = [signs.departure.observer] if signs.departure else peers
-            rings = self._rings.between(observers, noticed - CONSENSUS_S, noticed - SLACK_S)
-            span = rings[-1].ts if rings else noticed - CONSENSUS_S, noticed + 1
+            rings = self._rings.between(observers, noticed - LOSS_DETECTION_S, noticed - SAME_MOMENT_S)
+            span = rings[-1].ts if rings else noticed - LOSS_DETECTION_S, noticed + 1
             tokens = self._tokens.between(observers, *span) or self._tokens.between(peers, *span)
         elif signs.boot and not signs.fencing:  # it was up again before they had formed a membership without it
             tokens = self._tokens.between(
-                peers, max(signs.boot.last, signs.boot.ts - REBOOT_S), signs.boot.ts + REBOOT_S
+                peers, max(signs.boot.last, signs.boot.ts - QUICK_REBOOT_S), signs.boot.ts + QUICK_REBOOT_S
             )
         else:
             return None
@@ -344,30 +342,34 @@ class _LossDater:
 
     def _find_last_line(self, signs: _Signs, search_from: float | None) -> float | None:
         """Return the time of the node's last line before it was off or back; `search_from` on, of any program."""
-        until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SLACK_S)
+        until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SAME_MOMENT_S)
         since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
         if since is not None and (startup := self._startups.after(signs.node, since)):
-            of_boot = self._startups.between([signs.node], startup.ts, startup.ts + REBOOT_S)  # syslog starts late
+            of_boot = self._startups.between(
+                [signs.node], startup.ts, startup.ts + QUICK_REBOOT_S
+            )  # syslog starts late
             starts = (row.ts - parse_boot_duration(row.fields.get("duration", "")) for row in of_boot)
-            until = min(until, min(starts) - SLACK_S)
+            until = min(until, min(starts) - SAME_MOMENT_S)
         last = load_event_times(self._store)[signs.node].last(before=until)
         last = max(last or -inf, signs.boot.last) if signs.boot else last
-        if last is not None and search_from is not None and (begin := max(last, search_from - SLACK_S)) < until:
+        if last is not None and search_from is not None and (begin := max(last, search_from - SAME_MOMENT_S)) < until:
             from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was lost
 
-            lines = read_lines(self._store, signs.node, begin, min(until, begin + CONSENSUS_S))
+            lines = read_lines(self._store, signs.node, begin, min(until, begin + LOSS_DETECTION_S))
             last = max([last, *(line.ts for line in lines if line.node == signs.node)])
         return last
 
     def _date_silence(self, signs: _Signs, silence: _Silence | None, missed: float, last: float | None) -> Onset:
         """Date the loss of a node that showed no sign of life after its peers missed it."""
         event = silence.event if silence else signs.event
-        if last is not None and missed - last <= SLACK_S and (silence is None or silence.began is None):
+        if last is not None and missed - last <= SAME_MOMENT_S and (silence is None or silence.began is None):
             return Onset.seen(min(last, missed), "last line", event)
         if polled := self._date_poll(signs.node, missed, last):
             return polled
         if silence is None or silence.began is None:
-            return Onset(missed, last if last and missed - last <= QUIET_S else None, missed, "noticed", event)
+            return Onset(
+                missed, last if last and missed - last <= MAX_QUIET_BOUND_S else None, missed, "noticed", event
+            )
         if last is not None and last >= silence.began - 1:  # its log breaks off as it stops responding
             return Onset.seen(min(last, silence.expired), "last line", event)
         # Only Corosync may have hung: then the resources ran until the node was switched off.
@@ -376,8 +378,10 @@ class _LossDater:
 
     def _date_poll(self, node: str, missed: float, last: float | None) -> Onset | None:
         """Date the loss of a remote node: it answered one monitor of its connection, and not the next."""
-        polls = self._store.rows(POLLS, node, missed + SLACK_S) if self._store.has("controller.remote_lost") else []
-        timed_out = (row for row in polls[:3] if row.ts >= missed - SLACK_S and row.timeout_text)
+        polls = (
+            self._store.rows(POLLS, node, missed + SAME_MOMENT_S) if self._store.has("controller.remote_lost") else []
+        )
+        timed_out = (row for row in polls[:3] if row.ts >= missed - SAME_MOMENT_S and row.timeout_text)
         timeout = next((read_timeout(row.timeout_text) for row in timed_out), None)
         interval = next((row.interval for row in polls if row.interval), None)
         if not timeout or not interval:
@@ -392,8 +396,8 @@ class _LossDater:
         """
         if signs.fencing or last is None:
             return None
-        for request in self._unanswered.between([signs.node], last - RACE_S, last + SLACK_S):
-            for won in self._fenced.between([request.origin], request.ts - SLACK_S, request.ts + RACE_S):
+        for request in self._unanswered.between([signs.node], last - FENCING_RACE_S, last + SAME_MOMENT_S):
+            for won in self._fenced.between([request.origin], request.ts - SAME_MOMENT_S, request.ts + FENCING_RACE_S):
                 latest = min(off, won.ended + (won.ended - won.tried))
                 if won.origin == signs.node and (earliest := max(last, request.ts)) <= latest:
                     return Onset.between(earliest, latest, "fencing", signs.event)
@@ -409,11 +413,11 @@ class _LossDater:
         ):  # a watchdog does not wait for it
             earliest = max(last or -inf, coalesce(signs.fencing.tried, signs.fencing.wanted, off))
         earliest = min(coalesce(earliest, off), off)
-        if off - earliest <= SLACK_S and signs.fencing:
+        if off - earliest <= SAME_MOMENT_S and signs.fencing:
             return Onset.seen(earliest, "fencing", signs.event)
         return Onset.between(earliest, off, "fencing" if signs.fencing else "last line", signs.event)
 
 
 def _has_left_long_before(departure: Departure | None, off: float) -> bool:
     """Return whether a node left as planned, too long before it was off for fencing to explain the departure."""
-    return bool(departure and departure.is_planned and off - departure.ts > FENCING_S)
+    return bool(departure and departure.is_planned and off - departure.ts > LOSS_TO_FENCING_S)

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.windows import AFTERMATH_S, LOSS_DETECTION_S, LOSS_TO_PLAN_S, ROUNDING_S, SAME_LOSS_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row, sort_rows
 from pcmklog.parsers.resource_names import strip_instance
@@ -18,12 +19,6 @@ from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store
-
-SAME_LOSS_S = 10.0  # seconds in which the members see one departure
-TRAIL_S = 120.0  # seconds after its stop in which the members see a node leave
-REACTION_S = 300.0  # seconds in which the cluster reacts at most
-RECOVERY_S = 60.0  # seconds from the loss of a node to the transition that starts what it ran
-SLACK_S = 1.0  # timestamps of whole seconds
 
 
 @dataclass
@@ -86,7 +81,7 @@ def _collect_operations(store: Store) -> list[_Operation]:
     tries: dict[str, list[float]] = {}
     for row in sort_rows((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
-        tries[row.target] = [first if row.wanted - last <= TRAIL_S else row.wanted, row.ended or row.wanted]
+        tries[row.target] = [first if row.wanted - last <= LOSS_DETECTION_S else row.wanted, row.ended or row.wanted]
         if row.is_done:
             _add_fencing(exits, row, tries[row.target][0], returns)
     exits.extend(
@@ -104,11 +99,11 @@ def _add_absence(exits: list[_Operation], departures: list[Departure]) -> None:
         if (out.kind, out.node) == (
             "shutdown",
             first.node,
-        ) and out.began - SAME_LOSS_S <= first.ts <= out.ended + TRAIL_S:
+        ) and out.began - SAME_LOSS_S <= first.ts <= out.ended + LOSS_DETECTION_S:
             out.events += events
             out.left = min(out.left, first.ts)
             return
-    until = first.ts + REACTION_S if first.back is None else first.back
+    until = first.ts + AFTERMATH_S if first.back is None else first.back
     exits.append(_Operation("failover", first.node, first.ts, first.ts, until=until, events=events, left=first.ts))
 
 
@@ -119,10 +114,10 @@ def _add_fencing(exits: list[_Operation], row: FencingRow, wanted: float, return
     """
     ended = coalesce(row.notified, row.wanted)
     back = returns.after(row.target, ended)
-    until = min(ended + REACTION_S, back.ts if back else inf)
+    until = min(ended + AFTERMATH_S, back.ts if back else inf)
     for out in exits:
-        is_near = out.node == row.target and wanted - REACTION_S <= out.began <= ended + RECOVERY_S
-        is_over = out.until < wanted if out.kind == "standby" else returns.has(out.node, out.began + SLACK_S, wanted)
+        is_near = out.node == row.target and wanted - AFTERMATH_S <= out.began <= ended + LOSS_TO_PLAN_S
+        is_over = out.until < wanted if out.kind == "standby" else returns.has(out.node, out.began + ROUNDING_S, wanted)
         if is_near and out.fencing is None and not is_over:
             out.fencing, out.kind = row.id, "failover"
             out.began, out.ended = min(out.began, wanted), max(out.ended, ended)
@@ -139,11 +134,13 @@ def _add_transitions(out: _Operation, plans: list[Transition]) -> None:
     """
     latest: dict[str, Move] = {}
     first = True
-    begin = bisect_left(plans, out.began - SLACK_S, key=_get_time)
-    for plan in plans[begin : bisect_right(plans, out.until + SLACK_S, key=_get_time)]:
-        if plan.scheduler == out.node and plan.ts >= out.left - SLACK_S:  # what it planned on its own, out of the ring
+    begin = bisect_left(plans, out.began - ROUNDING_S, key=_get_time)
+    for plan in plans[begin : bisect_right(plans, out.until + ROUNDING_S, key=_get_time)]:
+        if (
+            plan.scheduler == out.node and plan.ts >= out.left - ROUNDING_S
+        ):  # what it planned on its own, out of the ring
             continue
-        loss = out.kind == "failover" and first and plan.ts <= out.began + RECOVERY_S and plan.scheduler != out.node
+        loss = out.kind == "failover" and first and plan.ts <= out.began + LOSS_TO_PLAN_S and plan.scheduler != out.node
         first = first and plan.scheduler == out.node
         if not plan.concerns(out.node) and not loss:
             continue
@@ -167,7 +164,7 @@ def _list_caused_moves(plan: Transition, node: str, *, loss: bool) -> Iterator[M
 
 
 def _build_move_row(number: int, n: int, move: Move, results: Results) -> dict[str, object]:
-    done = results.find_outcome(move, move.ts + REACTION_S)
+    done = results.find_outcome(move, move.ts + AFTERMATH_S)
     return {
         "operation": number,
         "n": n,
@@ -205,7 +202,7 @@ def _sum_up_moves(store: Store, moves: list[Move], made: list[dict[str, object]]
     answers = set()
     for move, row in zip(moves, made, strict=True):
         if row["outcome"] == "no result":
-            name, span = strip_instance(move.resource), (move.ts, move.ts + REACTION_S)
+            name, span = strip_instance(move.resource), (move.ts, move.ts + AFTERMATH_S)
             task = "promote" if move.action == "promote" else "start"
             answers.add(judge_restart(read_service_history(store), name, span, task).fact.answer)
         else:

@@ -3,10 +3,11 @@
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S, STONITH_TIMEOUT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.members import map_node_ids
-from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
+from pcmklog.state.nodes.absences import QUICK_REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker, group_runs
@@ -28,8 +29,6 @@ GREETINGS = """
 select id from event where kind = 'node.state' and role in ('cib', 'fencer', 'attrd')
   and (fields->>'state') = 'member' and (fields->>'node') = ? and ts between ? and ? limit 1
 """
-SLACK_S = 2.0
-FENCING_S = 60.0  # the default of stonith-timeout
 
 
 class NodeState(NamedTuple):
@@ -58,7 +57,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
         pacemaker, controllers = find_last_run(store, node, "mcp", inf), group_runs(store).get((node, "controller"), [])
         if absence and absence.rejoined is None:
             is_online = fact is not None and fact.state in ONLINE
-            is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S
+            is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + QUICK_REBOOT_S
             if fact and is_online and is_later and _is_view_of_absent(store, fact.snapshot, absences):
                 found[node] = NodeState(node, "separated", absence)
             elif fact and is_online and is_later and fact.host != node:
@@ -93,7 +92,7 @@ def _find_failed_pacemaker(store: Store, corosync: DaemonRunRow | None) -> float
     """Return the start of a running Corosync, if systemd's last try of Pacemaker beside it has failed."""
     if corosync is None or corosync.how != "running" or corosync.began is None:
         return None
-    failed = find_failed_start(store, corosync.node, corosync.began - SLACK_S)
+    failed = find_failed_start(store, corosync.node, corosync.began - SAME_MOMENT_S)
     if failed is None or failed.name != "Pacemaker":
         return None
     return None if is_pacemaker_seen_by_peer(store, corosync.node, failed.at, inf) else min(corosync.began, failed.at)
@@ -101,7 +100,7 @@ def _find_failed_pacemaker(store: Store, corosync: DaemonRunRow | None) -> float
 
 def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
     """Return whether the logs of a node end before it rejoined or lack Pacemaker, and no peer has heard of that."""
-    since = rejoined - SLACK_S
+    since = rejoined - SAME_MOMENT_S
     hosts = {run.node for run in read_runs(store) if run.role in ("mcp", "controller")}
     is_logged = coalesce(find_coverage(store).find_end(node), -inf) >= since and (node in hosts or not hosts)
     if is_logged or is_pacemaker_seen_by_peer(store, node, since, inf):
@@ -131,7 +130,9 @@ def is_being_fenced(store: Store, state: NodeState) -> bool:
     last = next((row for row in reversed(read_fencings(store)) if row.target == state.node), None)
     if state.state != "member" or last is None or last.is_done or last.outcome == "failed":
         return False
-    return last.returned is None and (last.wanted or -inf) >= (find_coverage(store).find_end() or inf) - FENCING_S
+    return (
+        last.returned is None and (last.wanted or -inf) >= (find_coverage(store).find_end() or inf) - STONITH_TIMEOUT_S
+    )
 
 
 def lacks_pacemaker(store: Store, absence: Absence) -> bool:
@@ -181,7 +182,9 @@ def _has_lost_corosync(store: Store, node: str, corosync: DaemonRunRow) -> bool:
     if last is None or last.how == "stopped":
         return False
     losses = store.events("pacemaker.messaging_lost", "pacemakerd.lost_messaging", node=node)
-    return any(coalesce(loss.ts, -inf) >= coalesce(corosync.stopping, corosync.ended, inf) - SLACK_S for loss in losses)
+    return any(
+        coalesce(loss.ts, -inf) >= coalesce(corosync.stopping, corosync.ended, inf) - SAME_MOMENT_S for loss in losses
+    )
 
 
 def _waits_for_silent_peers(store: Store, absence: Absence, booted: float) -> bool:
@@ -200,11 +203,11 @@ def _describe_absent(
     node = absence.node
     others = (one.last_ts for one in store.table("node") if one.name != node and one.last_ts is not None)
     if absence.booted is not None:
-        is_alone = _runs_alone(store, node, absence.booted - REBOOT_S, corosync, pacemaker)
+        is_alone = _runs_alone(store, node, absence.booted - QUICK_REBOOT_S, corosync, pacemaker)
         is_waiting = is_alone and _waits_for_silent_peers(store, absence, absence.booted)
         return NodeState(node, "separated" if is_alone else "booted", absence, is_waiting=is_waiting)
     if absence.fenced is None and corosync is not None:
-        if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
+        if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SAME_MOMENT_S:
             is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in group_intervals(
                 store, "members"
             )

@@ -1,10 +1,9 @@
 """Which host is behind the name of a remote node: the name is that of its connection, and need not be the host's."""
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.store import Store, once
-
-HANDSHAKE_S = 2.0  # from the line of pacemaker-remoted to that of the controller
 
 
 @once
@@ -25,7 +24,7 @@ def map_remote_hosts(store: Store) -> dict[str, str]:
     found = {}
     for event, name in ups:
         if event.ts is not None:
-            near = event.ts - HANDSHAKE_S, event.ts + HANDSHAKE_S
+            near = event.ts - SAME_MOMENT_S, event.ts + SAME_MOMENT_S
             candidates = {hosts[row.id] for row in accepted.between([""], *near)}
             is_alone = all(row.remote == name for row in every.between([""], *near))
             if is_alone and len(candidates) == 1 and (host := candidates.pop()):

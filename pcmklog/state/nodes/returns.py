@@ -10,6 +10,7 @@ from math import inf, nextafter
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import EARLY_BOOT_LINES_S, TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.stamps import load_event_times
@@ -26,8 +27,6 @@ MEMBERSHIP_KINDS = (
     "clm.members_joined", "clm.member", "heartbeat.node_up",
 )  # fmt: skip
 STATE_KINDS = ("node.state", "node.status", "rgmanager.member_state")
-SLACK_S = 3.0  # in which lines about a node that is gone may still be written
-EARLY_LINES_S = 10.0  # by which a log may have other lines of a boot before the one that names it
 _get_time = attrgetter("ts")
 
 
@@ -45,7 +44,7 @@ class Sign(NamedTuple):
     def date_boot(self, left: float) -> float:
         """Return when a node booted after it `left`; of a slow boot, only the last line may be known."""
         began = self.ts - self.took
-        return began if self.took > EARLY_LINES_S and began > left else min(self.ts, self.failed)
+        return began if self.took > EARLY_BOOT_LINES_S and began > left else min(self.ts, self.failed)
 
 
 class Returns:
@@ -74,13 +73,13 @@ class Returns:
     def find_after_fencing(self, asked: float, fenced: float) -> Sign | None:
         """Return the first sign after a fencing; a node that boots fast is back before the result is logged."""
         since = nextafter(fenced if self._find_reboot(fenced) else asked, inf)
-        signs = self.find_first([*STARTS, "joined"], since), self.find_first(["reported"], fenced + SLACK_S)
+        signs = self.find_first([*STARTS, "joined"], since), self.find_first(["reported"], fenced + TRAILING_LINES_S)
         return min(filter(None, signs), key=_get_time, default=None)
 
     def find_join(self, observer: str, lost: float, event: int, *, is_reported: bool = False) -> Sign | None:
         """Return when a peer had the node again after the line about its loss, preferably by the layer that lost it."""
         kinds: tuple[Kind, Kind] = ("reported", "joined") if is_reported else ("joined", "reported")
-        for kind, after in zip(kinds, (lost, lost + SLACK_S), strict=True):
+        for kind, after in zip(kinds, (lost, lost + TRAILING_LINES_S), strict=True):
             own = self._signs.get((kind, observer), [])
             if (place := bisect_right(own, (after, event), key=lambda sign: sign[:2])) < len(own):
                 return own[place]
@@ -88,7 +87,7 @@ class Returns:
 
     def _find_reboot(self, fenced: float) -> Sign | None:
         """Return the boot that ends a silence in which the node was fenced."""
-        boot = self.find_first(["boot"], fenced + EARLY_LINES_S)
+        boot = self.find_first(["boot"], fenced + EARLY_BOOT_LINES_S)
         return boot if boot and boot.ts - boot.took > fenced and boot.silent_since <= fenced else None
 
     def _select(self, kinds: Collection[Kind], since: float, until: float) -> Iterator[tuple[list[Sign], int, int]]:
@@ -121,9 +120,11 @@ def _list_starts(store: Store) -> Iterator[tuple[str, Sign]]:
     for event in reversed([*store.events("kernel.booted", "system.booted", "syslog.started")]):
         if event.node and event.ts is not None:
             took = parse_boot_duration(event.fields.get("duration", ""))
-            begins[event.node] = min(begins.get(event.node, inf), event.ts - max(took + SLACK_S, EARLY_LINES_S))
+            begins[event.node] = min(
+                begins.get(event.node, inf), event.ts - max(took + TRAILING_LINES_S, EARLY_BOOT_LINES_S)
+            )
             last = load_event_times(store)[event.node].last(before=begins[event.node])
-            early = next(iter(refusals.between([event.node], event.ts - SLACK_S, event.ts)), None)
+            early = next(iter(refusals.between([event.node], event.ts - TRAILING_LINES_S, event.ts)), None)
             yield (
                 event.node,
                 Sign(

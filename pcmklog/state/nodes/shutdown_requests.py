@@ -1,9 +1,9 @@
 """Who requested the shutdown of a node: systemd, an operator, the machine's shutdown, a signal, or pacemakerd."""
 
+from pcmklog.common.windows import HOST_SHUTDOWN_S, SAME_MOMENT_S
 from pcmklog.store import Row, Store, once
 
-BEFORE_S, AFTER_S = 15.0, 2.0  # seconds around the first step of the shutdown
-MACHINE_SHUTDOWN_S = 60.0  # seconds around it in which the machine's own shutdown is logged
+SHUTDOWN_REQUEST_S = 15.0  # before the first step of a shutdown, in which its request is logged
 REQUESTS = """
 select id, ts, node, kind, daemon, role, text, fields->>'unit' as unit, fields->>'child' as child,
   fields->>'origin' as origin, fields->>'name' as signal
@@ -85,13 +85,13 @@ def _is_about_shutdown(row: Row, began: float) -> bool:
     if row.kind == "system.shutting_down":
         return (
             bool(row.daemon.startswith("systemd") or "shutting down for" in row.text)
-            and abs(row.ts - began) < MACHINE_SHUTDOWN_S
+            and abs(row.ts - began) < HOST_SHUTDOWN_S
         )
     if row.kind == "unit.stopping" and not _is_cluster_unit(row):
         return False
     if row.kind == "pacemakerd.signalled" and row.role != "mcp":
         return False
-    return bool(began - BEFORE_S <= row.ts <= began + AFTER_S)
+    return bool(began - SHUTDOWN_REQUEST_S <= row.ts <= began + SAME_MOMENT_S)
 
 
 def _is_cluster_unit(row: Row) -> bool:

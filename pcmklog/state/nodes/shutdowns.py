@@ -7,8 +7,6 @@ from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.sequences.daemon_run import MCP, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
 
-FOLLOWING_S = 180.0  # in which a node follows the one before it, when a whole cluster is shut down
-
 
 def find_shutdown(store: Store, node: str, at: float, slack_s: float = 0.0) -> DaemonRunRow | None:
     """Return the run of the daemons' parent that was shutting down at a time, or had ended at most `slack_s` before."""

@@ -10,6 +10,7 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, ORDER_STEP_S
 from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.membership.members import NAMELESS, map_node_ids, resolve_node_ids
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
@@ -17,8 +18,6 @@ from pcmklog.store import Query, Row, Store
 
 VIEW_ASPECTS = ("ring", "members", "quorum", "dc")
 ASPECTS_BY_ROLE = {"messaging": VIEW_ASPECTS, "controller": ("dc",)}
-TICK_S = 0.001  # of changes with one timestamp only the last counts
-MEMBER_LIST_DELAY_S = 2.0  # seconds from the event of the plugin to its list of members
 # Quorum is taken from Corosync, else from the controller, else from any daemon.
 LOGGED_CHANGES = Query(
     requires="quorum.* | dc.* | totem.membership_formed | plugin.membership_stable | attrd.set",
@@ -180,7 +179,8 @@ def _list_unlogged_ends(runs: Iterable[DaemonRunRow]) -> Iterator[StateChange]:
     for old, new in pairwise(run for run in runs if run.role == "messaging"):
         if old.node == new.node and old.how == "running" and new.began is not None:
             yield from (
-                StateChange(new.node, aspect, "none", new.began - TICK_S, new.began_event) for aspect in VIEW_ASPECTS
+                StateChange(new.node, aspect, "none", new.began - ORDER_STEP_S, new.began_event)
+                for aspect in VIEW_ASPECTS
             )
 
 

@@ -6,6 +6,7 @@ logged after that start, or the fencing node had no way to see it, nothing sugge
 
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fencing.requests import FencingRow
@@ -14,8 +15,6 @@ from pcmklog.state.nodes.misnamed import find_misnamed_run
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
-
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 
 
 def find_separate_start(store: Store, fencing: FencingRow, *, search: bool) -> float | None:
@@ -29,7 +28,7 @@ def find_separate_start(store: Store, fencing: FencingRow, *, search: bool) -> f
     own_run = find_last_run(store, fencing.origin, MESSAGING, asked)
     if own_run is None or own_run.began is None:
         return None
-    if _has_logged(store, fencing.target, own_run.began + SLACK_S, asked, search=search):
+    if _has_logged(store, fencing.target, own_run.began + SAME_MOMENT_S, asked, search=search):
         return own_run.began
     if find_misnamed_run(store, fencing.origin, asked) and not _may_have_failed_together(store, fencing, own_run.began):
         return own_run.began

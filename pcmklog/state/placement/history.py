@@ -3,6 +3,7 @@
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
 from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, Event, PcmklogError
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
 SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
 MAX_CACHED = 16
 MAX_LINES = 100_000  # of a CIB that are searched for a rule
-RUN_S = 2.0  # from the time in an input, which has whole seconds, to the lines of its transition
 INPUTS = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""
@@ -80,8 +80,8 @@ def _find_timed_stop(store: Store, last: Input) -> Event | None:
     if last.ts is None or not last.is_exact or not store.has("resource.stop_planned"):
         return None
     stops = (event.ts for event in store.events("resource.stop_planned") if event.ts)
-    stop = next((ts for ts in stops if ts >= last.ts - RUN_S), last.ts)
-    if stop <= last.ts + RUN_S:
+    stop = next((ts for ts in stops if ts >= last.ts - SAME_MOMENT_S), last.ts)
+    if stop <= last.ts + SAME_MOMENT_S:
         return None
     run = next((event for event in store.events("transition.calculated") if (event.ts or 0.0) >= stop), None)
     name = last.path.rpartition("/")[2].partition(".")[0]

@@ -7,13 +7,12 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
+from pcmklog.common.windows import REACTION_S, SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import Outage
 
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
-SETTLING_S = 30.0  # after a step, in which the cluster reacts to it
-RESUMING_S = 5.0  # from the end of a maintenance to the first action
+STEP_REACTION_S = 30.0  # after a step, in which the cluster reacts to it
 MAINTENANCES = ("maintenance", "unmanaged")  # the kinds of steps that keep the cluster from acting
 
 
@@ -51,7 +50,7 @@ class WorkStep(NamedTuple):
 
     def covers(self, at: float) -> bool:
         """Return whether it was in force at a time."""
-        return self.until is not None and self.ts - SLACK_S <= at <= self.until + SLACK_S
+        return self.until is not None and self.ts - SAME_MOMENT_S <= at <= self.until + SAME_MOMENT_S
 
 
 class Procedure(NamedTuple):
@@ -128,16 +127,18 @@ class Work(NamedTuple):
         if outage.cause not in ("stopped", "removed"):
             return None
         own = "", outage.source, outage.target
-        steps = (step for step in self.steps if step.node in own or abs(outage.began - step.ts) <= SLACK_S)
-        times = (at for step in steps for at in (step.ts, step.last_seen) if ordered <= at + SLACK_S)
+        steps = (step for step in self.steps if step.node in own or abs(outage.began - step.ts) <= SAME_MOMENT_S)
+        times = (at for step in steps for at in (step.ts, step.last_seen) if ordered <= at + SAME_MOMENT_S)
         stops = (step.ts for step in self.select("stop") if step.node == outage.source and step.covers(outage.began))
-        return max((*stops, *(at for at in times if -SLACK_S <= outage.began - at <= SETTLING_S)), default=None)
+        return max(
+            (*stops, *(at for at in times if -SAME_MOMENT_S <= outage.began - at <= STEP_REACTION_S)), default=None
+        )
 
     def is_unwatched_before(self, outage: Outage, wrapper: str | None = None) -> bool:
         """Return whether an outage began in or right after a maintenance of its resource, group, clone or node."""
         names = "", outage.resource, outage.parent, wrapper, outage.source
         holds = (hold for hold in self.select(*MAINTENANCES) if hold.subject in names)
-        return any(hold.ts + SLACK_S < outage.began <= (hold.until or inf) + RESUMING_S for hold in holds)
+        return any(hold.ts + SAME_MOMENT_S < outage.began <= (hold.until or inf) + REACTION_S for hold in holds)
 
 
 @cache

@@ -5,10 +5,11 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
-from pcmklog.state.procedures.model import SLACK_S, Procedure, Work, WorkStep, load_procedures
+from pcmklog.state.procedures.model import Procedure, Work, WorkStep, load_procedures
 
-NEAR_S = 600.0  # from one step of a procedure to the next
+PROCEDURE_STEP_GAP_S = 600.0  # from one step of a procedure to the next
 SAME_WINDOW_S = 3 * 86400.0  # a standby or the like that began earlier was not meant for this work
 
 ByKind = Mapping[str, Sequence[WorkStep]]
@@ -38,17 +39,17 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
     own += [boot for boot in by_kind.get("reboot", ()) if any(_encloses(stop, boot) for stop in stops)]
     first, last = min(step.ts for step in own), max(step.last_seen for step in own)
     inside = (step for kind in procedure.during for step in by_kind.get(kind, ()) if step not in taken)
-    own += (step for step in inside if first <= step.ts <= mark.ts + SLACK_S)
+    own += (step for step in inside if first <= step.ts <= mark.ts + SAME_MOMENT_S)
     for kinds, since, until in (
-        (procedure.before, first - NEAR_S, mark.ts + SLACK_S),
+        (procedure.before, first - PROCEDURE_STEP_GAP_S, mark.ts + SAME_MOMENT_S),
         (procedure.brings, mark.ts, mark.ts),
-        (procedure.after, mark.ts - SLACK_S, last + NEAR_S),
+        (procedure.after, mark.ts - SAME_MOMENT_S, last + PROCEDURE_STEP_GAP_S),
     ):
         for kind in kinds:
             near = (step for step in by_kind.get(kind, ()) if since <= step.ts <= until and step not in taken)
             fitting = [step for step in near if _is_about_same(step, mark)]
             nearest = min(fitting, key=lambda step: abs(step.ts - mark.ts), default=mark)
-            own += (step for step in fitting if abs(step.ts - nearest.ts) <= SLACK_S or step.node)
+            own += (step for step in fitting if abs(step.ts - nearest.ts) <= SAME_MOMENT_S or step.node)
     return Work(procedure, tuple(own))
 
 
@@ -59,7 +60,7 @@ def _encloses(outer: WorkStep, inner: WorkStep) -> bool:
         return False
     if outer.node:
         return inner.kind == "all-stopped" or outer.node in (inner.node, inner.old)
-    return outer.subject in ("", inner.subject, inner.old) or inner.ts - outer.ts <= NEAR_S
+    return outer.subject in ("", inner.subject, inner.old) or inner.ts - outer.ts <= PROCEDURE_STEP_GAP_S
 
 
 def _is_about_same(step: WorkStep, other: WorkStep) -> bool:

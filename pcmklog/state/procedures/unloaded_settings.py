@@ -2,9 +2,9 @@
 
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.nodes.run_index import find_last_run
-from pcmklog.state.procedures.model import SLACK_S
 from pcmklog.state.procedures.witnesses.corosync import list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import LOADING_S, list_dated_backups, map_last_files
 from pcmklog.state.sequences.daemon_run import MESSAGING
@@ -25,7 +25,7 @@ def map_unloaded_settings(store: Store) -> dict[str, set[str]]:
         if version.written is None or (run and run.how != "running"):
             continue
         loaded = max(last_reload, run.began if run and run.began else -inf)
-        if version.written <= loaded + SLACK_S:
+        if version.written <= loaded + SAME_MOMENT_S:
             continue
         since = max(loaded, version.written - LOADING_S)
         earlier = [file for saved, file in list_dated_backups(store, node) if saved >= since] or unedited

@@ -9,7 +9,8 @@ from pcmklog.words import duration
 YES, NO, UNKNOWN = "yes", "no", "unknown"
 THE_DC, OTHER_NODES = "<DC>", "<other nodes>"
 """Stand for nodes in a request, where the bundle does not tell a node's name."""
-LEAD_S, TRAIL_S = 600, 300  # seconds before and after that a report should cover
+REQUEST_AFTER_S = 300  # after an event, until which a requested log should reach
+REQUEST_BEFORE_S = 600  # before an event, from which a requested log should begin
 
 
 @dataclass(frozen=True)
@@ -84,4 +85,4 @@ def answer_log_ends(question: Question, seconds: float | None, collect: Request)
 
 def request_logs(node: str, ts: float | None) -> LogRequest:
     """Return a request for the logs of a node around a time."""
-    return LogRequest((node,)) if ts is None else LogRequest((node,), ts - LEAD_S, ts + TRAIL_S)
+    return LogRequest((node,)) if ts is None else LogRequest((node,), ts - REQUEST_BEFORE_S, ts + REQUEST_AFTER_S)

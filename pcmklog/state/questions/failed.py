@@ -5,6 +5,7 @@ Which operation?  On which node?  When?  With what result?  What did the agent p
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import EPISODE_GAP_S, SLOW_REACTION_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
@@ -31,9 +32,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, times
 
-EPISODE_GAP_S = 300.0  # seconds without a further failure that end an episode
-REACTION_S = 120.0  # seconds in which the scheduler reacts
-RECOVERY_S = 3600.0
+RESTART_SEARCH_S = 3600.0  # after a failure, in which a start counts as its recovery
 SOON_S = 20.0  # seconds that a recovery may take to show
 MAX_CASES = 20
 DETAIL_LOGS = ("pacemaker11", "pacemaker2")  # formats
@@ -172,16 +171,16 @@ def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:
     if move is not None:
         did.append(f"the scheduler planned to {_describe_move(move)}")
     banned = next((row for row in facts.banned if (row.rsc, row.node) == (failure.rsc, failure.node)
-                   and row.ts is not None and -2 <= row.ts - failure.ts <= REACTION_S), None)  # fmt: skip
+                   and row.ts is not None and -2 <= row.ts - failure.ts <= SLOW_REACTION_S), None)  # fmt: skip
     if banned is not None:
         did.append(f"it can no longer run on {failure.node}")
         proofs.append(banned.id)
     fence = next((row for row in facts.fenced if row.target == failure.node and failure.rsc in (row.reason or "")
-                  and -2 <= row.wanted - failure.ts <= REACTION_S), None)  # fmt: skip
+                  and -2 <= row.wanted - failure.ts <= SLOW_REACTION_S), None)  # fmt: skip
     if fence is not None:
         did.append(f"{failure.node} was to be fenced ({fence.outcome})")
         proofs.extend(fence.events[-1:])
-    again = judge_restart(read_service_history(facts.store), failure.rsc, (failure.ts, failure.ts + RECOVERY_S))
+    again = judge_restart(read_service_history(facts.store), failure.rsc, (failure.ts, failure.ts + RESTART_SEARCH_S))
     if again.fact.is_yes:
         did.append(f"it was started on {again.node} at {clock(again.at)}")
         proofs += (line for line in again.fact.evidence if isinstance(line, int))
@@ -202,7 +201,7 @@ def _find_reaction(facts: _Facts, failure: Failure, proofs: list[int]) -> Move |
         if (
             failure.ts is not None
             and (failure.ts, failure.events[0]) < (plan.ts, plan.event or 0)
-            and (plan.ts - failure.ts <= REACTION_S)
+            and (plan.ts - failure.ts <= SLOW_REACTION_S)
         ):
             for move in plan.moves:
                 if strip_instance(move.resource) == failure.rsc:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.windows import AFTERMATH_S, FENCING_RACE_S, HOUR_S, SAME_LOSS_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.state.config.properties import prove_fencing_disabled
@@ -15,7 +16,7 @@ from pcmklog.state.fencing.episodes import find_race_loser
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import describe_return, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
-from pcmklog.state.nodes.node_losses import RACE_S, find_node_losses
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.state.questions.answers import (
     NO,
@@ -36,13 +37,9 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing
 
-SAME_LOSS_S = 10.0  # seconds in which the members see one loss
-REACTION_S = 300.0  # seconds in which the cluster reacts
 MIN_LOG_AFTER_S = 60.0  # seconds of logs after a loss that show whether it does
-FENCING_S = 120.0  # seconds between the loss of a node and its fencing, in either order
-SLACK_S = 2.0
+FENCING_NEAR_LOSS_S = 120.0  # seconds between the loss of a node and its fencing, in either order
 SURVIVAL_S = 15.0  # seconds after which a node that still logs was alive
-HOUR_S = 3600.0
 MAX_CASES = 20
 LAST = "select id, ts, daemon, text from event where node = ? and ts <= ?::double order by ts desc, id desc limit 1"
 NEXT = """
@@ -84,7 +81,9 @@ class _Loss:
     def is_fenced_by(self, first: float, last: float) -> bool:
         """Return whether a request of this time is about this loss, or goes on with its fencing."""
         ended = max((row.notified or row.wanted or self.ts for row in self.fencing), default=None)
-        return first - FENCING_S <= self.ts <= last + FENCING_S or (ended is not None and first - ended <= FENCING_S)
+        return first - FENCING_NEAR_LOSS_S <= self.ts <= last + FENCING_NEAR_LOSS_S or (
+            ended is not None and first - ended <= FENCING_NEAR_LOSS_S
+        )
 
 
 @once_per_bundle
@@ -146,13 +145,13 @@ def _measure_log_after(store: Store, lost: _Loss) -> float | None:
 
 def _answer_last_line(store: Store, lost: _Loss) -> Answer:
     question = Question("When did the node last log anything?", "when the node last logged anything")
-    until = min([lost.ts, *(row.ts for row in lost.seen)]) + SLACK_S
+    until = min([lost.ts, *(row.ts for row in lost.seen)]) + SAME_MOMENT_S
     boot = store.one(BOOT, lost.node, until, until)
     last = boot or store.one(LAST, lost.node, until)
     if last is None:
         return answer_missing(question, f"log of {lost.node} from before that time", request_logs(lost.node, lost.ts))
     reported = f"{last.daemon}: {last.text[:100]}"
-    later = store.one(NEXT, lost.node, until + SURVIVAL_S, until + REACTION_S) if boot is None else None
+    later = store.one(NEXT, lost.node, until + SURVIVAL_S, until + AFTERMATH_S) if boot is None else None
     if later is not None:
         text = f"It kept running: it logged at {clock(last.ts)} ({reported}) and again at {clock(later.ts)}."
         return Answer(question, YES, text, (last.id, later.id))
@@ -170,7 +169,9 @@ def _answer_noticed(store: Store, lost: _Loss) -> Answer:
         return Answer(question, NO, "There was no loss to notice: it had not joined since the DC started.")
     returns = (one.rejoined or inf for one in read_absences(store) if one.node == lost.node)
     rejoined = max((ts for ts in returns if ts < lost.ts), default=0.0)
-    reported = store.rows(REPORTED_LOST, lost.node, lost.node, max(lost.ts - FENCING_S, rejoined), lost.ts + FENCING_S)
+    reported = store.rows(
+        REPORTED_LOST, lost.node, lost.node, max(lost.ts - FENCING_NEAR_LOSS_S, rejoined), lost.ts + FENCING_NEAR_LOSS_S
+    )
     if reported:
         who = listing(sorted({row.node for row in reported}))
         return Answer(
@@ -189,7 +190,7 @@ def _answer_noticed(store: Store, lost: _Loss) -> Answer:
 
 def _find_transition(lost: _Loss, plans: list[Transition]) -> Transition | None:
     """Return the first transition that fences the node, else the first after its loss that may concern it."""
-    near = [plan for plan in plans if lost.ts - SLACK_S <= plan.ts <= lost.ts + REACTION_S]
+    near = [plan for plan in plans if lost.ts - SAME_MOMENT_S <= plan.ts <= lost.ts + AFTERMATH_S]
     # A fencing after its return is that of a later loss, unless it was carried out for this one.
     back = inf if lost.fencing else max((row.back or inf for row in lost.seen), default=inf)
     fencing = next((plan for plan in near if lost.node in plan.fences and plan.ts <= back + SAME_LOSS_S), None)
@@ -208,8 +209,8 @@ def _answer_calculated(store: Store, lost: _Loss, plans: list[Transition], plan:
     if later is not None and later < MIN_LOG_AFTER_S:
         return answer_log_ends(question, later, request_logs(THE_DC, lost.ts))
     if any(other.ts >= lost.ts - HOUR_S and other.scheduler != lost.node for other in plans):
-        return Answer(question, NO, f"No scheduler calculated a transition within {duration(REACTION_S)}.")
-    dc = store.one(DC, lost.node, lost.ts, lost.ts + REACTION_S)
+        return Answer(question, NO, f"No scheduler calculated a transition within {duration(AFTERMATH_S)}.")
+    dc = store.one(DC, lost.node, lost.ts, lost.ts + AFTERMATH_S)
     who = f"the DC {dc.value}" if dc is not None else "the DC"
     collect = request_logs(dc.value if dc is not None else THE_DC, lost.ts)
     return answer_missing(question, f"scheduler's line of {who} for that time", collect)
@@ -224,7 +225,7 @@ def _answer_scheduled(store: Store, lost: _Loss, plans: list[Transition], plan: 
     if planned or any(row.reason for row in lost.fencing):
         proofs = tuple(plan.events[:4]) if planned and plan is not None else tuple(lost.fencing[0].events[-2:])
         return Answer(question, YES, f"Yes{f', because {_trim_reason(reason)}' if reason else ''}.", proofs)
-    blocked = store.rows(BLOCKED, lost.ts - SLACK_S, lost.ts + REACTION_S, lost.node, lost.node)  # fmt: skip
+    blocked = store.rows(BLOCKED, lost.ts - SAME_MOMENT_S, lost.ts + AFTERMATH_S, lost.node, lost.node)  # fmt: skip
     off = prove_fencing_disabled(store, lost.ts)[:2]
     if lost.fencing and plans:
         text = f"{lost.fencing[0].client or 'A client'} requested it, not a transition in this bundle."
@@ -308,7 +309,9 @@ def _answer_race(store: Store, lost: _Loss, question: Question) -> Answer | None
     absence = find_absence(store, lost.node, lost.ts)
     for row in (row for row in lost.fencing if row.outcome == "no result" and row.tried is not None):
         onsets = (one.onset for one in find_node_losses(store) if one.node == lost.node and one.onset)
-        has_ended = any(one.sign == "fencing" and 0 <= one.latest - (row.tried or 0.0) <= RACE_S for one in onsets)
+        has_ended = any(
+            one.sign == "fencing" and 0 <= one.latest - (row.tried or 0.0) <= FENCING_RACE_S for one in onsets
+        )
         if has_ended and absence and absence.booted is not None:
             text = f"Yes, although no result is logged: {row.origin} was fenced at the same time."
             text += f" The log of {lost.node} breaks off then; it {describe_return(absence)}."

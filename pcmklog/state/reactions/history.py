@@ -7,18 +7,11 @@ from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import LEFT_DOWN_S, MAX_CHANGE_AGE_S, SAME_MOMENT_S
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.actions.activities import read_administration
-from pcmklog.state.placement.history import (
-    RUN_S,
-    Input,
-    find_input,
-    list_inputs,
-    load_cib,
-    load_placement,
-    load_placement_at,
-)
+from pcmklog.state.placement.history import Input, find_input, list_inputs, load_cib, load_placement, load_placement_at
 from pcmklog.state.reactions import observed
 from pcmklog.state.reactions.actions import list_planned
 from pcmklog.state.reactions.loose_ties import LooseTies
@@ -37,9 +30,7 @@ if TYPE_CHECKING:
 
 MAX_PLANS, MAX_ACTIONS, MAX_OBSERVED = 8, 30, 60
 """Of one time range, so many transitions with actions are examined, so many actions of each, and so many signs."""
-MIN_STAY_S = 30.0  # for which a service is down before it is asked why it stays so
-MOVE_S = 1800.0  # in which the stop of a planned move begins
-COMMAND_S = 90 * 86400.0  # in which a command that names an option is sought
+PLANNED_STOP_S = 1800.0  # in which the stop of a planned move begins
 
 
 def list_decisions(store: Store, since: float, until: float, *, latest_first: bool = False) -> list[Decision]:
@@ -60,12 +51,12 @@ def is_aborted_move(store: Store, reaction: Reaction) -> bool:
     if reaction.kind != "move":
         return False
     own = (run for run in list_runs(store) if (run.resource, run.node) == (reaction.resource, reaction.node))
-    return any(run.covers(reaction.ts) and run.covers(reaction.ts + MOVE_S) for run in own)
+    return any(run.covers(reaction.ts) and run.covers(reaction.ts + PLANNED_STOP_S) for run in own)
 
 
 def find_unusual_settings(store: Store, at: float | None, resources: Collection[str] | None = None) -> Decision | None:
     """Return the rare settings of the CIB at a time, or at the end, as far as they concern some resources."""
-    used = find_input(store, None if at is None else at + RUN_S)
+    used = find_input(store, None if at is None else at + SAME_MOMENT_S)
     cib = load_cib(store, used.source) if used else None
     settings = list_unusual_settings(CibSettings(cib, used.source), resources) if used and cib else []
     if used is None or not settings:
@@ -128,7 +119,7 @@ def add_origins(store: Store, decision: Decision) -> Decision:
 def _find_origin(store: Store, setting: Setting, ts: float) -> Origin | None:
     if isinstance(setting, OptionValue) and setting.scope in FILES:
         acts = () if setting.is_default else reversed(read_administration(store))
-        commands = (each for each in acts if each.kind == "command" and ts - COMMAND_S <= each.ts <= ts)
+        commands = (each for each in acts if each.kind == "command" and ts - MAX_CHANGE_AGE_S <= each.ts <= ts)
         naming = (each for each in commands if {setting.name, setting.value} <= {*WORD.findall(each.subject)})
         return next((Origin(each.ts, each.node, each.user, each.proof) for each in naming), None)
     change = find_origin(store, [setting.element], ts) if setting.element else None
@@ -142,10 +133,10 @@ def find_plan_input(store: Store, transition: Transition) -> tuple[Placement, in
     fitting = (
         each for each in _index_inputs(store).get(transition.saved, ()) if each.node in (transition.scheduler, None)
     )
-    used = next((each for each in fitting if each.ts and each.ts <= transition.ts + RUN_S), None)
+    used = next((each for each in fitting if each.ts and each.ts <= transition.ts + SAME_MOMENT_S), None)
     if used is None or used.ts is None:
         return None
-    is_rerun = transition.event is not None and transition.ts - used.ts > RUN_S and used.is_exact
+    is_rerun = transition.event is not None and transition.ts - used.ts > SAME_MOMENT_S and used.is_exact
     rerun = store.event(transition.event).logged if is_rerun and transition.event is not None else None
     placement = load_placement_at(store, used.source, rerun) if rerun else load_placement(store, used.source)
     return (placement, used.source) if placement else None
@@ -189,12 +180,14 @@ class _Search:
             if self.since <= row.latest and row.began <= self.until
         )
         rows = (row for row in rows if row.form not in NO_SERVICES and row.role == "started" and not row.is_removed)
-        for row in [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_STAY_S][
+        for row in [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= LEFT_DOWN_S][
             :MAX_ACTIONS
         ]:
             began = row.noticed or row.latest
             used = find_input(self.store, None if row.ended is None else (began + row.ended) / 2)
-            placement = load_placement(self.store, used.source) if used and (used.ts or 0) >= began - RUN_S else None
+            placement = (
+                load_placement(self.store, used.source) if used and (used.ts or 0) >= began - SAME_MOMENT_S else None
+            )
             if used and placement and row.resource in placement.resources and placement.is_blocked(row.resource):
                 reaction = Reaction("stay-down", used.ts or began, row.source, row.resource, proof=row.began_event)
                 yield from filter(None, [PlanJudge(placement, (), used.source).decide(reaction)])

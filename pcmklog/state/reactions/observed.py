@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import STONITH_TIMEOUT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 from pcmklog.parsers.cib.values import parse_duration_ms, parse_int
@@ -20,7 +21,6 @@ TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's
 TIMER, RECHECK = "controller.timer", "I_PE_CALC"  # a kind of event, and the input of one timer
 TIMER_S = 2.0  # from a timer to its plan
 MIN_QUEUE_S = 5.0
-FENCING_S = 60.0
 DEVICE_RESULT, REMOTE_LOST = "fencing.device_result", "controller.remote_lost"
 SIDE_STEPS = "stage in ('request', 'result') and task in ('notify', 'migrate_to', 'migrate_from')"
 STARTS = "stage = 'request' and task in ('start', 'migrate_to')"
@@ -108,7 +108,7 @@ def _list_start_requests(store: Store) -> list[ResourceOperation]:
 def was_fenced_soon(store: Store, node: str, at: float) -> bool:
     """Return whether a node was fenced just after it lost its quorum: then the other side had it."""
     ends = (row.ended for row in read_fencings(store) if row.target == node and row.is_done and row.ended)
-    return any(0 <= ended - at <= FENCING_S for ended in ends)
+    return any(0 <= ended - at <= STONITH_TIMEOUT_S for ended in ends)
 
 
 def list_failures(store: Store, since: float, until: float) -> Iterator[Reaction]:

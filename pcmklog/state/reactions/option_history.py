@@ -2,10 +2,11 @@
 
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.parsers.options import Scope
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.config.origins import find_next_change
-from pcmklog.state.placement.history import RUN_S, Input, find_input, load_cib
+from pcmklog.state.placement.history import Input, find_input, load_cib
 from pcmklog.state.reactions.model import OptionValue, Reaction
 from pcmklog.state.reactions.settings import CibSettings, read_file_option
 from pcmklog.state.releases.installed import list_releases
@@ -29,11 +30,11 @@ class OptionHistory:
         if scope in FILES:
             return self._look_up_file(reaction, scope, name)
         if ts not in self._inputs:
-            self._inputs[ts] = find_input(store, ts + RUN_S) or find_input(store)
+            self._inputs[ts] = find_input(store, ts + SAME_MOMENT_S) or find_input(store)
         if (used := self._inputs[ts]) is None or (cib := load_cib(store, used.source)) is None:
             return []
         found = filter(None, _read_option(CibSettings(cib, used.source), reaction, scope, name))
-        if used.ts is not None and used.ts <= ts + RUN_S:
+        if used.ts is not None and used.ts <= ts + SAME_MOMENT_S:
             return [*found]
         return [each for each in found if not find_next_change(store, [each.element], ts)]
 

@@ -9,7 +9,7 @@ from pcmklog.model import Event, Line
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
-from pcmklog.state.status.status_facts import AT_ONCE
+from pcmklog.state.status.status_facts import STATUS_ROUND_S
 from pcmklog.store import Store
 from pcmklog.words import listing, version_key
 
@@ -152,7 +152,7 @@ def _list_undated(store: Store, product: Product) -> Iterator[tuple[str, str, in
         statuses = [row for row in store.table("snapshot") if row.dc] if store.has("snapshot_fact") else []
         newest = max((row.ts or 0.0 for row in statuses), default=0.0)
         for row in statuses:  # an earlier status may be from before an upgrade
-            if row.version and (row.ts or 0.0) >= newest - AT_ONCE:
+            if row.version and (row.ts or 0.0) >= newest - STATUS_ROUND_S:
                 yield row.dc, row.version, Line(row.source, row.line)
         for row in store.settings("packages", "pacemaker-remote"):
             if row.node:

@@ -14,7 +14,7 @@ from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
 from pcmklog.state.replication.databases import index_databases
-from pcmklog.state.replication.lags import SETTLING_S, list_behind, list_lags
+from pcmklog.state.replication.lags import SECONDARY_SETTLING_S, list_behind, list_lags
 from pcmklog.state.replication.primaries import list_manual_promotions
 from pcmklog.state.replication.signs import NOTICING_S, index_signs
 from pcmklog.state.replication.takeovers import list_takeovers
@@ -230,7 +230,7 @@ def _has_followed(store: Store, reign: Run, own: Sequence[Run], reigns: Sequence
     is_apart = state is not None and state.state == "separated" and last_run.until is None
     signs = [sign for sign in index_signs(store).get(reign.resource, ()) if sign.node == reign.node]
     lasting = (first.ts for first, end in list_behind(signs) if end == inf)
-    is_stuck = next(lasting, inf) < max(since, last_run.first_seen) + SETTLING_S
+    is_stuck = next(lasting, inf) < max(since, last_run.first_seen) + SECONDARY_SETTLING_S
     return coalesce(last_run.until, inf) > since and not (is_apart or is_stuck)
 
 
@@ -238,7 +238,7 @@ def _list_behind(store: Store, name: str) -> Iterator[Copy]:
     """Yield the secondaries that do not follow the primary, or did not when the last one was lost."""
     end = coalesce(find_coverage(store).find_end(), inf)
     for lag in (lag for lag in list_lags(store) if lag.resource == name and lag.until is None):
-        if not lag.is_restart or end - lag.since > SETTLING_S:
+        if not lag.is_restart or end - lag.since > SECONDARY_SETTLING_S:
             yield Copy(lag.node, "behind", lag.since)
     for takeover in list_takeovers(store):
         is_open = takeover.outage.resource == name and takeover.outage.ended is None

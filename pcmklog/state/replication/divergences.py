@@ -12,10 +12,11 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.replication.config import read_resources
-from pcmklog.state.replication.gaps import RESOLVED, SAME_CHANGE_S, SPLIT, Gap, list_gaps, list_members
+from pcmklog.state.replication.gaps import RESOLVED, SPLIT, Gap, list_gaps, list_members
 from pcmklog.state.replication.lines import DrbdLine, read_lines
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages, list_runs
@@ -24,7 +25,7 @@ from pcmklog.store import Row, Store, once
 PROMOTIONS = """
 select event, ts, resource from resource_operation where task = 'promote' and node = ? and ts >= ? order by ts, event
 """
-AGENT_S = 10.0  # between an operation of the agent and the kernel's line
+DRBD_AGENT_S = 10.0  # between an operation of the agent and the kernel's line
 QUORUM_LOST, QUORUM_KEPT = "drbd.quorum_lost", "drbd.quorum_kept"
 CAUGHT_UP = (("Inconsistent", "UpToDate"), ("Outdated", "UpToDate"))
 
@@ -117,7 +118,7 @@ def has_third_copy(store: Store, gap: Gap) -> bool:
 
 def _overlap(one: Gap, other: Gap) -> bool:
     """Return whether two nodes logged the same gap; a log that stops early leaves its last gap open."""
-    connected = max(one.connected, other.connected) - SAME_CHANGE_S
+    connected = max(one.connected, other.connected) - SAME_RESULT_S
     return (one.covers(other.began) or other.covers(one.began)) and connected <= min(one.began, other.began)
 
 
@@ -147,11 +148,13 @@ def _read_one_log(store: Store, gap: Gap) -> Iterator[Divergence]:
 def _has_peer_stayed(store: Store, gap: Gap, promoted: float) -> bool:
     """Return whether the cluster made a promotion, and the peer was a member until then, or left later and in order."""
     runs = (run for run in list_runs(store) if (run.node, run.role) == (gap.node, "promoted"))
-    if gap.peer not in list_members(store) or not any(abs((run.since or inf) - promoted) <= AGENT_S for run in runs):
+    if gap.peer not in list_members(store) or not any(
+        abs((run.since or inf) - promoted) <= DRBD_AGENT_S for run in runs
+    ):
         return False
-    absences = (one for one in read_absences(store) if one.node == gap.peer and one.left <= promoted + AGENT_S)
+    absences = (one for one in read_absences(store) if one.node == gap.peer and one.left <= promoted + DRBD_AGENT_S)
     if away := [one for one in absences if gap.began <= (one.rejoined or inf)]:
-        return all(one.is_planned and one.left > gap.began + AGENT_S for one in away)
+        return all(one.is_planned and one.left > gap.began + DRBD_AGENT_S for one in away)
     changes = (one for one in store.events("node.state") if one.fields.get("node") == gap.peer)
     states = [(one.ts, one.fields.get("state")) for one in changes if one.ts is not None and one.ts <= promoted]
     return not states or (states[-1][0] < gap.began and states[-1][1] == "member")
@@ -161,7 +164,7 @@ def _find_move_to_peer(store: Store, gap: Gap) -> Row | None:
     """Return the promotion on the peer of what was demoted in a gap; the DC's syslog has a result only if it fails."""
     demotions = [line.ts for line in gap.list_role_changes("Secondary")]
     runs = (run for run in list_runs(store) if (run.node, run.role) == (gap.node, "promoted"))
-    names = {run.resource for run in runs if any(abs(ts - (run.until or inf)) <= AGENT_S for ts in demotions)}
+    names = {run.resource for run in runs if any(abs(ts - (run.until or inf)) <= DRBD_AGENT_S for ts in demotions)}
     failures = (one for one in find_failures(store) if (one.node, one.task) == (gap.peer, "promote"))
     if not names or any(one.ts and gap.covers(one.ts) for one in failures):
         return None

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.replication.config import read_resources
@@ -18,7 +19,6 @@ APART = BROKEN | {
 SPLIT = ("drbd.split_brain", "drbd.split_brain_handled")
 RESOLVED = "drbd.split_brain_resolved"
 HANDSHAKE = (*SPLIT, RESOLVED, "drbd.copies_compared")
-SAME_CHANGE_S = 5.0  # between the lines of one loss or one handshake
 KIB_PER_BIT = 4
 
 
@@ -138,11 +138,11 @@ def _follow_connection(lines: Sequence[DrbdLine], peer: str, boots: Sequence[flo
         elif state in APART:
             is_new = line.get_old("conn") == "StandAlone" or any(promoted < ts <= line.ts for ts in boots)
             promoted = inf if is_new else promoted
-            error = error if error and line.ts - error.ts <= SAME_CHANGE_S else None
+            error = error if error and line.ts - error.ts <= SAME_RESULT_S else None
             gaps.append(Gap(line, peer, connected, error, promoted < inf, [line]))
         elif line.event.kind == "drbd.connection_failed":
             error = line
-        elif last and line.event.kind in HANDSHAKE and line.ts - connected <= SAME_CHANGE_S:
+        elif last and line.event.kind in HANDSHAKE and line.ts - connected <= SAME_RESULT_S:
             last.lines.append(line)  # DRBD 9 may be connected before it compares the copies
             last.ended = None if line.event.kind in SPLIT else last.ended
         if role := line.get_new("role"):

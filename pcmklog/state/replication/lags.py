@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
@@ -11,9 +12,8 @@ from pcmklog.state.resources.tables import IN_PLACE, Run, list_outages, list_run
 from pcmklog.store import Store, once
 
 VARIANT = "behind"  # of the findings
-SETTLING_S = 15.0  # after a start or a promotion, in which a secondary connects
+SECONDARY_SETTLING_S = 15.0  # after a start or a promotion, in which a secondary connects
 FLAP_S = 1.5  # for which a secondary may connect, only to be turned away
-DEATH_S = 2.0  # by which the lines of a secondary may precede the earliest time at which its primary went down
 
 
 class Lag(NamedTuple):
@@ -76,9 +76,9 @@ def _overlap(store: Store, first: CopySign, end: float, secondary: Run, primary:
     since, lost = max(first.ts, started), coalesce(primary.until, inf)
     until = min(end, coalesce(secondary.until, inf), lost)
     has_died = secondary.ending in ("failed", "node lost") and secondary.until == until < since + NOTICING_S
-    if since >= until or has_died or not (first.is_stated or since < _bound_loss(store, primary) - DEATH_S):
+    if since >= until or has_died or not (first.is_stated or since < _bound_loss(store, primary) - SAME_MOMENT_S):
         return None
-    is_restart = first.ts < started + SETTLING_S
+    is_restart = first.ts < started + SECONDARY_SETTLING_S
     ended = None if until == inf else until
     return Lag(secondary.resource, secondary.node, primary.node, since, ended, first, is_restart, until == lost < inf)
 
@@ -91,6 +91,6 @@ def _bound_loss(store: Store, primary: Run) -> float:
     bounds = (
         coalesce(row.earliest, row.began - NOTICING_S)
         for row in own
-        if row.cause not in IN_PLACE and abs(row.began - primary.until) < DEATH_S
+        if row.cause not in IN_PLACE and abs(row.began - primary.until) < SAME_MOMENT_S
     )
     return min(bounds, default=primary.until)

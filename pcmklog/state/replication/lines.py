@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Event
 from pcmklog.state.replication.config import read_resources
 from pcmklog.store import Store, once
@@ -22,7 +23,6 @@ PREFIX = compile_lazily(
     r"|(?P<device>drbd\d+))$"
 )
 CHANGE = compile_lazily(r"([\w-]+)\( (\S+) -> ([^\s)]+) ?\)")
-HANDSHAKE_S = 2.0  # from a connection to the comparison of its devices
 
 
 class DrbdLine(NamedTuple):
@@ -76,7 +76,7 @@ def _infer_owners(lines: Sequence[DrbdLine]) -> dict[str, str]:
         if line.resource and line.get_new("conn") == "WFReportParams":
             connected[line.resource] = line.ts
         elif not line.resource and line.event.kind == "drbd.copies_compared":
-            recent = [name for name, ts in connected.items() if line.ts - ts <= HANDSHAKE_S]
+            recent = [name for name, ts in connected.items() if line.ts - ts <= SAME_MOMENT_S]
             if len(recent) == 1:
                 owners[line.device] = recent[0]
     return owners

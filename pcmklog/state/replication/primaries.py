@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.host.commands.logged import read_commands
@@ -18,7 +19,6 @@ if TYPE_CHECKING:
 
 VARIANT = "two-primaries"  # of the findings
 PROMOTION_S = 600.0  # from the request for a promotion to its end, and between two signs of one second primary
-BOTH_S = 2.0  # for which the cluster's primary is seen to have gone on
 
 
 class SecondPrimary(NamedTuple):
@@ -109,7 +109,9 @@ def _list_candidates(store: Store) -> Iterator[SecondPrimary]:
         times = [(one.node, one.ts, one.proof, one.quote) for one in managed]
         times += ((run.node, run.first_seen, run.since_event, "") for run in runs if run.since_event)
         for node, at, proof, quote in times:
-            others = (run for run in runs if run.node != node and run.first_seen < at and run.covers(at + BOTH_S))
+            others = (
+                run for run in runs if run.node != node and run.first_seen < at and run.covers(at + SAME_MOMENT_S)
+            )
             yield from (SecondPrimary(name, node, run.node, at, proof, quote) for run in others)
 
 
@@ -117,7 +119,9 @@ def _was_requested(store: Store, one: SecondPrimary | ManualPromotion) -> bool:
     """Return whether the cluster's last word on that copy was to promote it."""
     own = (row for row in read_witnesses(store).operations if (row.resource, row.node) == one[:2])
     tasks = [
-        row.task for row in own if row.ts <= one.at + BOTH_S and row.task in ("start", "promote", "demote", "stop")
+        row.task
+        for row in own
+        if row.ts <= one.at + SAME_MOMENT_S and row.task in ("start", "promote", "demote", "stop")
     ]
     return tasks[-1:] == ["promote"]
 

@@ -5,11 +5,12 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DIRECT_COMMAND_S
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.parsers.software.facts import Software, Table, find_software
 from pcmklog.parsers.user_patterns import compile_pattern, join_patterns
 from pcmklog.state.attributes.history import get_time, read_history, read_whole_history
-from pcmklog.state.attributes.refusals import WRITE_S, list_permitted_writes
+from pcmklog.state.attributes.refusals import list_permitted_writes
 from pcmklog.state.attributes.witnesses import Assignment, read_agent_reports
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.state.host.logs.service_logs import find_service_logs
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 FOLLOWING = ("sync", "async")
 NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
-WINDOW_S = 3600.0
+TAKEOVER_SEARCH_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
 RETOLD = compile_lazily(r"\b(?:pacemaker-(?:schedulerd|based)|pengine|cib)(?: *\[\d+\]|:)")
 """The daemons that repeat the reason of an old failure, also of one on another node."""
@@ -108,12 +109,14 @@ def _read_attributes(
 def _was_typed(store: Store, change: Assignment) -> bool:
     """Return whether a person set a value, so that it says nothing about the copy."""
     same = (wanted for wanted, _ in list_permitted_writes(store) if wanted.name == change.name)
-    return any(-1 <= get_time(change) - get_time(wanted) <= WRITE_S for wanted in same)
+    return any(-1 <= get_time(change) - get_time(wanted) <= DIRECT_COMMAND_S for wanted in same)
 
 
 def _search_lines(store: Store, software: Software, texts: Iterable[str], times: Sequence[float]) -> Iterator[Hit]:
     marks, ends = [text.encode() for text in texts], [*times, find_coverage(store).find_end() or 0.0]
-    chunks = {(one.source, one.first_line): one for at in ends for one in find_chunks(store, at - WINDOW_S, at)}
+    chunks = {
+        (one.source, one.first_line): one for at in ends for one in find_chunks(store, at - TAKEOVER_SEARCH_S, at)
+    }
     yield from (hit for hit in search_system_logs(store, chunks.values(), marks) if not RETOLD.search(hit.text))
     for log in find_service_logs(store):
         if _name_service(find_software(log.program)) == _name_service(software):

@@ -5,6 +5,7 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import Onset
@@ -15,7 +16,6 @@ from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store
 
 VARIANT = "cannot-write"  # of the findings
-SERIES_S = 60.0  # between two lines of one stall
 FELT_S = 3.0  # for which writes fail or wait, before that is an outage
 
 
@@ -67,7 +67,7 @@ def list_write_gaps(
             if not logs_recovery:
                 yield from _list_steady_errors(stall, signs, end)
                 continue
-            since, until = stall.first.ts, _find_end(stall, end, SERIES_S)
+            since, until = stall.first.ts, _find_end(stall, end, BURST_GAP_S)
             if coalesce(until, end) - since >= FELT_S:
                 yield _make_gap(primary, since, since, until)
         yield from _list_waits(primary, [run for run in runs if run.node != primary.node], signs)
@@ -77,7 +77,7 @@ def list_write_gaps(
 def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
     stalls: list[Stall] = []
     for sign in (one for one in signs if one.node == primary.node and primary.covers(one.ts)):
-        is_open = bool(stalls) and stalls[-1].end is None and sign.ts - stalls[-1].last.ts <= SERIES_S
+        is_open = bool(stalls) and stalls[-1].end is None and sign.ts - stalls[-1].last.ts <= BURST_GAP_S
         if sign.shows == "stuck":
             stalls.append(stalls.pop()._replace(last=sign) if is_open else Stall(primary, sign, sign))
         elif sign.shows == "writing" and is_open:

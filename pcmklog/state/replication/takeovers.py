@@ -4,10 +4,11 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
-from pcmklog.state.replication.lags import DEATH_S, list_behind
+from pcmklog.state.replication.lags import list_behind
 from pcmklog.state.replication.primaries import (
     PROMOTION_S,
     ManualPromotion,
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
 VARIANT = "stale-promotion"  # of the findings
 NO_LINK, NOT_RUNNING = "DRBD was not connected", "its instance was not running"
 CONTRARY = ("timeout", "released")  # on any node, they speak against an earlier report of a synchronous copy
-TOGETHER_S = 5.0  # within which the instances of one shutdown stop
+INSTANCES_STOP_S = 5.0  # within which the instances of one shutdown stop
 Ground = Literal["sync", "behind", "async", "doubted", "unseen", "not promoted"]
 """The copy that was promoted was synchronous; had stopped following; followed asynchronously; was synchronous by its
 attribute, but something speaks against that; shows no state.  Or no other copy was promoted."""
@@ -160,7 +161,9 @@ def _find_missed_end(store: Store, outage: Outage) -> CopySign | None:
         return None
     own = (one for one in index_signs(store)[outage.resource] if one.node == outage.target and not one.is_stated)
     near = [
-        one for one in own if outage.earliest - DEATH_S <= one.ts <= coalesce(outage.requested, outage.latest + DEATH_S)
+        one
+        for one in own
+        if outage.earliest - SAME_MOMENT_S <= one.ts <= coalesce(outage.requested, outage.latest + SAME_MOMENT_S)
     ]
     timeouts = (one for one in near if one.shows == "timeout" and one.proof == near[0].proof)
     return next((one._replace(shows="behind", ts=min(one.ts, outage.began)) for one in timeouts), None)
@@ -171,7 +174,12 @@ def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:
     lost = coalesce(outage.earliest, outage.began - NOTICING_S)
     own = (run for run in list_runs(store) if (run.resource, run.role) == (outage.resource, "started"))
     for run in {run.node: run for run in own if run.node != outage.source and run.first_seen < outage.latest}.values():
-        if run.until is not None and run.until < lost - TOGETHER_S and run.ending != "unknown" and run.until_event:
+        if (
+            run.until is not None
+            and run.until < lost - INSTANCES_STOP_S
+            and run.ending != "unknown"
+            and run.until_event
+        ):
             yield CopySign(run.until, run.node, "behind", run.until_event, NOT_RUNNING, is_stopped=True)
 
 
@@ -179,7 +187,7 @@ def _is_before_loss(sign: CopySign, outage: Outage) -> bool:
     """Return whether a sign is no effect of the loss.  An agent judges a copy only while the primary runs."""
     if sign.is_stated or sign.is_refused or sign.shows == "released":
         return sign.ts < min(outage.requested or inf, outage.stopped or outage.fenced or outage.latest)
-    return bool(sign.ts < coalesce(outage.earliest, outage.began - NOTICING_S) - DEATH_S)
+    return bool(sign.ts < coalesce(outage.earliest, outage.began - NOTICING_S) - SAME_MOMENT_S)
 
 
 def _find_behind(signs: Sequence[CopySign]) -> CopySign | None:
@@ -191,7 +199,9 @@ def _is_end_witnessed(store: Store, outage: Outage) -> bool:
     """Return whether the cluster promoted, and the former primary cannot have gone on alone without a line of that."""
     if not outage.is_end_seen:
         return False
-    is_logged = find_coverage(store).is_logged(outage.source, outage.began - DEATH_S, outage.began - DEATH_S).is_yes
+    is_logged = (
+        find_coverage(store).is_logged(outage.source, outage.began - SAME_MOMENT_S, outage.began - SAME_MOMENT_S).is_yes
+    )
     return outage.cause != "node lost" or (is_logged and outage.fenced is not None and outage.sign != "fencing")
 
 
@@ -204,7 +214,7 @@ def _judge_drbd(store: Store, outage: Outage) -> tuple[Ground, CopySign | None]:
 
     if is_taken_over:
         times = (one.promoted for one in divergences.list_divergences(store) if one.stale == outage.target)
-        is_stale = any(at and outage.began <= at <= (outage.ended or inf) + DEATH_S for at in times)
+        is_stale = any(at and outage.began <= at <= (outage.ended or inf) + SAME_MOMENT_S for at in times)
         return "behind" if is_stale else "unseen", None
     own = (gap for gap in gaps.list_gaps(store) if gap.node == outage.source and gap.was_primary and gap.peer)
     open_ones = (gap for gap in own if gap.covers(outage.began) and gap.began < outage.began)

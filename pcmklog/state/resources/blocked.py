@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import LEFT_DOWN_S, SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
@@ -30,10 +31,7 @@ Intent = Literal["planned", "absence", "dragged", "failure", "fault"]
 """Stopped on purpose; its only nodes were taken away on purpose; it needs what was stopped on purpose; a failure of
 that time, which has a finding of its own, took its last node; or nobody can have wanted it."""
 
-MIN_WAIT_S = 30.0  # that the cluster was idle with the service down, unless that lasts to the end of the logs
-SETTLING_S = 600.0  # ... if it waited for an agent to set an attribute, as it does after every start
-SAME_TIME_S = 120.0  # from a failure to the outage that it begins
-SLACK_S = 2.0  # an input has whole seconds
+ATTRIBUTE_WAIT_S = 600.0  # the same if the cluster waited for an agent to set an attribute, as after every start
 MAX_INPUTS = 20  # that are parsed for outages that ended, the latest first
 
 SWITCHED_OFF = frozenset({"target-role", "clone-max"})
@@ -91,7 +89,7 @@ def find_blockages(store: Store) -> list[Blockage]:
     known = {(one.resources[0], one.role) for one in present}
     groups: dict[tuple[object, ...], list[Blockage]] = {}
     past = [row for row in finder.outages if row.ended is not None or (row.resource, row.role) not in known]
-    for one in (*present, *finder.find_past(past, MIN_WAIT_S)):
+    for one in (*present, *finder.find_past(past, LEFT_DOWN_S)):
         roots = frozenset(reason.identity for reason in one.roots)
         groups.setdefault((one.input.source, one.intent, roots), []).append(one)
     joined = map(_join, groups.values())
@@ -116,7 +114,7 @@ def find_short_blockage(store: Store, finding: Finding) -> Blockage | None:
     """Return what blocked the services of a past finding, also if the wait alone is too short to be reported."""
     finder, span = _Finder(store), (finding.at or inf, finding.until or -inf)
     rows = [row for row in finder.outages if row.resource in finding.resources and row.covers(sum(span) / 2)]
-    return min(finder.find_past(rows, SLACK_S), key=lambda one: len(one.chain), default=None)
+    return min(finder.find_past(rows, SAME_MOMENT_S), key=lambda one: len(one.chain), default=None)
 
 
 def list_barred(store: Store) -> list[Outage]:
@@ -131,11 +129,11 @@ def list_barred(store: Store) -> list[Outage]:
     rows = [
         row
         for row in stops
-        if any(0 < date_by_request(row).began - ts <= SAME_TIME_S for ts in failed.get(row.resource, ()))
+        if any(0 < date_by_request(row).began - ts <= SLOW_REACTION_S for ts in failed.get(row.resource, ()))
     ]
     if not rows:
         return []
-    blockages = (*_Finder(store).find_past(rows, SLACK_S), *find_blockages(store))
+    blockages = (*_Finder(store).find_past(rows, SAME_MOMENT_S), *find_blockages(store))
     barred = [one for one in blockages if one.intent == "failure" and any(root.kind in FAILED for root in one.roots)]
     return [row for row in rows if any(row.resource in one.resources and row.covers(one.at or -inf) for one in barred)]
 
@@ -145,7 +143,8 @@ def list_holds(store: Store, outage: Outage) -> list[Reason]:
     return [
         reason
         for one in find_blockages(store)
-        if outage.resource in one.resources and outage.began - SLACK_S <= (one.at or -inf) <= (outage.ended or inf)
+        if outage.resource in one.resources
+        and outage.began - SAME_MOMENT_S <= (one.at or -inf) <= (outage.ended or inf)
         for reason in one.roots
         if reason.kind in HOLDS_BACK
     ]
@@ -212,7 +211,7 @@ class _Finder:
         plans = [one for one in list_transitions(self.store) if one.number is not None]
         # Only the input of the last plan, or a CIB that was saved well after it, shows what the cluster has settled on.
         delay_s = newest.ts - plans[-1].ts if plans else -inf
-        is_settled = delay_s >= MIN_WAIT_S if newest.kind == CIB_FILE else abs(delay_s) <= SLACK_S
+        is_settled = delay_s >= LEFT_DOWN_S if newest.kind == CIB_FILE else abs(delay_s) <= SAME_MOMENT_S
         if is_settled and not plans[-1].fences:
             planned = {strip_instance(move.resource) for move in plans[-1].moves}
             wanted = (name for name in idle if placement.cib.resources[name].kind != "bundle" and name not in planned)
@@ -262,7 +261,7 @@ class _Finder:
             if placement is None or row.resource not in placement.resources:
                 continue
             chain = placement.chain(row.resource, row.role)
-            if chain and (waited >= SETTLING_S or not any(_is_settling(placement, reason) for reason in chain)):
+            if chain and (waited >= ATTRIBUTE_WAIT_S or not any(_is_settling(placement, reason) for reason in chain)):
                 intent = self._judge(placement, row.resource, row.role, row, period.since)
                 yield Blockage((row.resource,), row.role, intent, chain, period.input, row.began, row.ended)
 
@@ -329,10 +328,10 @@ class _Finder:
                 return False
             if not self.has_logs:
                 return True
-        since, until = (outage.began - SAME_TIME_S, outage.ended or inf) if outage else (-inf, inf)
+        since, until = (outage.began - SLOW_REACTION_S, outage.ended or inf) if outage else (-inf, inf)
         if outage:  # a failure from which the resource has recovered did not begin this outage
             ends = (row.ended for row in self.outages if (row.resource, row.role) == (name, outage.role) and row.ended)
-            since = max([since, *(end - SLACK_S for end in ends if end < outage.began - SLACK_S)])
+            since = max([since, *(end - SAME_MOMENT_S for end in ends if end < outage.began - SAME_MOMENT_S)])
         logged = (one for one in find_failures(self.store) if not one.is_before_logs)
         return any(strip_instance(one.rsc) == name and since <= (one.ts or 0) <= until for one in logged)
 
@@ -347,7 +346,7 @@ class _Finder:
 
 def was_lost(store: Store, node: str, at: float | None) -> bool:
     """Return whether a node was lost or fenced before a time, and its Pacemaker had not started since."""
-    until = inf if at is None else at + SAME_TIME_S
+    until = inf if at is None else at + SLOW_REACTION_S
     losses = list_loss_times(store, node)
     losses += (row.ended for row in store.table("fencing") if row.target == node and row.ended is not None)
     last = max((ts for ts in losses if ts <= until), default=None)
@@ -376,7 +375,7 @@ def _list_periods(store: Store) -> list[_Period]:
     periods = []
     for one, following in zip(inputs, [*(one.ts for one in inputs[1:]), None], strict=True):
         since, until = one.ts or 0.0, following or inf
-        later = plans[bisect_right(times, since + SLACK_S) : bisect_left(times, until)]
+        later = plans[bisect_right(times, since + SAME_MOMENT_S) : bisect_left(times, until)]
         name = one.path.rpartition("/")[2].partition(".")[0]
         # An unchanged input is not saved again: its file is named a second time, or none.
         others = (event.ts or inf for event in later if f"{name}." not in event.fields.get("path", f"{name}."))
@@ -388,7 +387,7 @@ def _list_periods(store: Store) -> list[_Period]:
 def _measure_wait(period: _Period, outage: Outage, results: Sequence[float]) -> float:
     """Return for how long in a period the service was down after the last start or stop of anything."""
     since, until = max(period.since, outage.began), min(period.until, outage.ended or inf)
-    last = bisect_left(results, until - SLACK_S)
+    last = bisect_left(results, until - SAME_MOMENT_S)
     return float(until - max([since, *results[max(0, last - 1) : last]]))
 
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_RESULT_S, ZONE_STEP_S
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.time.raw_lines import find_chunks, read_parts
 from pcmklog.parsers.cib.values import parse_int
@@ -22,13 +23,11 @@ from pcmklog.state.host.logs.system_logs import ROUTINE
 from pcmklog.state.placement.history import Input, find_input, list_inputs, load_cib
 from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation, Result, Sighting
 from pcmklog.state.sequences.coverage import Span
-from pcmklog.state.sequences.gaps import ZONE_S
 from pcmklog.state.status.observations import ONLINE, Observation, read_cib_status, read_status_output
 from pcmklog.store import Store
 
 MAX_CHUNKS = 8  # of about a megabyte; the latest are read
 MAX_INPUTS = 4  # of the scheduler, beside the newest CIB
-FRESH_S = 5.0  # from the end of an operation to its entry
 ENTRY = compile_lazily(r"\+ .*?(?:<lrm_rsc_op (?P<added>.*)|/lrm_rsc_op\[[^\]]*\]: +(?P<changed>.*))")
 NODE_ID = compile_lazily(r"/node_state\[@id='([^']+)'\]")
 MAGIC = compile_lazily(r"(-?\d{1,4}):(\d{1,4});(\S+)")
@@ -75,12 +74,12 @@ class StatusDiffs:
         if status == PENDING:
             self._pending.add(key)
             if changed:
-                self._lags[node], self._zone_s = ts - changed, round((ts - changed) / ZONE_S) * ZONE_S
+                self._lags[node], self._zone_s = ts - changed, round((ts - changed) / ZONE_STEP_S) * ZONE_STEP_S
             self.requests.append(row)
             return
         result = BY_EXIT.get(rc, "failed") if status == DONE else BY_STATUS.get(status, "failed")
         ended += self._lags.get(node, self._zone_s)
-        is_fresh = ts <= ended + FRESH_S if changed else key in self._pending
+        is_fresh = ts <= ended + SAME_RESULT_S if changed else key in self._pending
         if is_fresh:
             self.results.append(row._replace(stage="confirmation", result=result, rc=int(rc)))
         elif result == "ok" and row.task in ROLES:

@@ -7,6 +7,7 @@ Its value comes from the newest CIB, or from a logged change that is newer than 
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import PROMOTED, STARTED, STOPPED, UNPROMOTED, parse_bool, parse_role
 from pcmklog.state.config.changes import Change, read_changes
@@ -16,7 +17,7 @@ from pcmklog.state.placement.history import Input, find_input, load_latest_cib, 
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.tables import Outage
-from pcmklog.state.resources.unrestarted import REACTION_S
+from pcmklog.state.resources.unrestarted import CHANGE_TO_STOP_S
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Store, once
 
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
 DEFAULTS, PROPERTIES = "rsc_defaults", "crm_config"
 OWN_ROLE = ("meta", "target-role")  # the kind and name of the value that disables one resource
 VARIANT = "stopped-cluster-wide"  # of the finding that reports such a setting
-SLACK_S = 2.0  # for timestamps of whole seconds
 
 
 class Switch(NamedTuple):
@@ -156,13 +156,13 @@ def _match_outages(store: Store, setting: ClusterSetting, outages: Sequence[Outa
     """Return the outages that a setting explains."""
     rows = [row for row in outages if row.role == setting.switch.role]
     if setting.changed is not None:
-        rows = [row for row in rows if row.began >= setting.changed - SLACK_S]
+        rows = [row for row in rows if row.began >= setting.changed - SAME_MOMENT_S]
     exempt = _list_exempt(store, setting)
     rows = [row for row in rows if exempt.isdisjoint((row.resource, row.parent))]
     if not rows:
         return None
     began = min(row.began for row in rows)
-    is_prompt = setting.changed is not None and began - setting.changed <= REACTION_S
+    is_prompt = setting.changed is not None and began - setting.changed <= CHANGE_TO_STOP_S
     needs_prompt_stop = setting.switch.is_often_design or load_latest_cib(store) is None
     if needs_prompt_stop and not is_prompt:
         return None

@@ -7,6 +7,7 @@ names; else what the line speaks of tells it.
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OPERATION_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, make_row
@@ -115,8 +116,6 @@ TASK_WORDS = {
 }
 HAS_STOPPED = compile_lazily(r"^(?!.*(?:\bnot|n't) )[\w :-]+ stopped\.?$")
 DEFAULT_TASK = "start"
-SAME_MOMENT_S = 1.0  # seconds
-MAX_RUNTIME_S = 120.0  # seconds from what an agent said to the result of that operation
 AGENT_KINDS = ("process.said", "agent.complained", "agent.signalled", "mount.failed")
 RESULTS = "stage = 'result' and kind <> 'resource.cancelled' or stage = 'exit' and kind = 'executor.operation'"
 TASK_PATTERNS = {task: compile_lazily(words, re.IGNORECASE | re.VERBOSE) for task, words in TASK_WORDS.items()}
@@ -142,9 +141,7 @@ def _is_answered(store: Store, complaint: Row) -> bool:
     It does if the next result, before that stop, is the expected one.  A recurring monitor logs its result only when it
     changes: so it also does in a whole log that has a good result before the complaint, and next that of the stop.
     """
-    results = _index_results(store).between(
-        [complaint.node], complaint.ts - MAX_RUNTIME_S, complaint.ts + MAX_RUNTIME_S
-    )
+    results = _index_results(store).between([complaint.node], complaint.ts - OPERATION_S, complaint.ts + OPERATION_S)
     own = [row for row in results if row.resource == strip_instance(complaint.rsc)]
     before = [row for row in own if row.id < complaint.id]
     after = next((row for row in own if row.id > complaint.id), None)
@@ -172,7 +169,7 @@ def _index_errors(store: Store) -> TimeIndex:
 
 def find_task(store: Store, row: Row) -> str:
     """Return the operation that a complaint, or the agent's line just before it, speaks of; "" if none."""
-    near = _index_errors(store).between([row.node], (row.ts or 0.0) - SAME_MOMENT_S, row.ts or 0.0)
+    near = _index_errors(store).between([row.node], (row.ts or 0.0) - ROUNDING_S, row.ts or 0.0)
     texts = (
         row.text,
         *(e.text for e in reversed(near) if e.id < row.id and get_first_field(e, "rsc", "agent") == row.rsc),
@@ -189,7 +186,7 @@ def is_from_success(store: Store, said: Event) -> bool:
     if said.kind not in AGENT_KINDS or said.node is None:
         return False
     (rsc, task), at = _find_operation(store, said), said.ts or 0.0
-    near = _index_results(store).between([said.node], at - SAME_MOMENT_S, at + MAX_RUNTIME_S)
+    near = _index_results(store).between([said.node], at - ROUNDING_S, at + OPERATION_S)
     results = [result for result in near if rsc and result.resource == rsc]
     later = [result for result in results if (result.ts, result.id) > (at, said.id)]
     if task:
@@ -229,7 +226,7 @@ def _find_operation(store: Store, event: Event) -> tuple[str, str]:
 def _find_repeating_task(store: Store, event: Event) -> str:
     """Return the operation in whose output the executor repeats a line of an agent."""
     at, text = event.ts or 0.0, event.fields.get("text") or event.text
-    near = _index_said(store).between([event.node or ""], at, at + SAME_MOMENT_S)
+    near = _index_said(store).between([event.node or ""], at, at + ROUNDING_S)
     rows = (_index_output(store).get(one.id) for one in near if text in one.text)
     return next((row.task for row in rows if row and row.resource == _get_resource(event)), "")
 
@@ -241,7 +238,7 @@ def _index_said(store: Store) -> TimeIndex:
 
 def is_reported_stopped(store: Store, said: Event) -> bool:
     """Return whether, in an excerpt without the result, the next line of an agent says that the service stopped."""
-    near = read_lines(store, said.node, said.ts, said.ts + SAME_MOMENT_S) if said.ts and is_excerpt(store) else []
+    near = read_lines(store, said.node, said.ts, said.ts + ROUNDING_S) if said.ts and is_excerpt(store) else []
     return bool(near) and near[-1].level == "info" and HAS_STOPPED.search(near[-1].message) is not None
 
 

@@ -2,10 +2,11 @@
 
 from collections.abc import Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
+from pcmklog.state.resources.service_outages import REACTION_S
 from pcmklog.state.resources.tables import Outage, date_by_request
 from pcmklog.store import Store
 
@@ -23,7 +24,7 @@ def map_colocation_stops(store: Store, outages: Sequence[Outage]) -> dict[Outage
     found = {}
     for outage in outages:
         requested = date_by_request(outage).began
-        plan = plans.first(outage.resource, requested - REACTION_S, requested + MOMENT_S)
+        plan = plans.first(outage.resource, requested - REACTION_S, requested + SAME_MOMENT_S)
         if plan and outage.cause == "stopped":
             found[outage] = strip_instance(plan.reason.removeprefix(COLOCATION))
     return found

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import OPERATION_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event
 from pcmklog.state.config.changes import read_changes
@@ -17,9 +18,6 @@ from pcmklog.state.resources.services import IMPLICIT
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
-
-SLACK_S = 2.0  # an input has whole seconds
-STOPPING_S = 120.0  # from a deletion to the last stop that it leads to
 
 
 class DroppedResources(NamedTuple):
@@ -50,9 +48,15 @@ def find_unlogged_replacements(store: Store) -> Iterator[tuple[CibUpdate, list[O
     """Yield the replacements without a logged command that deleted running resources, with their outages."""
     rows = [row for row in list_outages(store) if row.cause == "removed" and row.form not in NO_SERVICES]
     for update in (update for update in list_updates(store) if update.is_replacement and rows):
-        later = (row for row in rows if update.ts - SLACK_S / 2 <= date_by_request(row).began <= update.ts + STOPPING_S)
+        later = (
+            row
+            for row in rows
+            if update.ts - SAME_MOMENT_S / 2 <= date_by_request(row).began <= update.ts + OPERATION_S
+        )
         own = [row for row in later if _is_removed_by(update, row)]
-        if own and not any(change.command for change in read_changes(store) if abs(change.ts - update.ts) <= SLACK_S):
+        if own and not any(
+            change.command for change in read_changes(store) if abs(change.ts - update.ts) <= SAME_MOMENT_S
+        ):
             rows = [row for row in rows if row not in own]
             yield update, own
 
@@ -73,5 +77,5 @@ def _find_first_transition(store: Store, outage: Outage, newest: Input) -> Event
     first = next((event for event in plans if coalesce(event.ts, -inf) > starts.get(event.node, inf)), None)
     if first is None or first.ts is None or coalesce(newest.ts, -inf) < last:
         return None
-    removal = find_removal(store, outage.resource, outage.began - SLACK_S, inf)
-    return first if removal is None or min(starts.values()) <= removal.ts <= first.ts + SLACK_S else None
+    removal = find_removal(store, outage.resource, outage.began - SAME_MOMENT_S, inf)
+    return first if removal is None or min(starts.values()) <= removal.ts <= first.ts + SAME_MOMENT_S else None

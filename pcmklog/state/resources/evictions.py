@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import DAMPENING_S, ROUNDING_S
 from pcmklog.model import Finding, Line
 from pcmklog.state.attributes.history import find_last_change, get_time, read_history
 from pcmklog.state.attributes.witnesses import Assignment
@@ -27,10 +28,9 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.reasons import Reason
 
 VARIANT = "evicted"  # of the findings
-REACTION_S = 90.0  # from the change of an attribute, through attrd's dampening, to the stop
-SETTLED_S = 120.0  # that a service has run on a node, after which a first value no longer belongs to the node's start
+# That a service has run on a node, after which a first value no longer belongs to the node's start.
+ESTABLISHED_SERVICE_S = 120.0
 SCORE = "master-"
-SLACK_S = 1.0  # timestamps of whole seconds
 NAMES = r"(?!fail-count-|last-failure-|shutdown$|#feature-set|#attrd-).+"
 
 
@@ -53,7 +53,7 @@ def find_evictions(store: Store) -> list[Eviction]:
     found: dict[int | Line, Eviction] = {}
     for rows in group_by_service(stops) if changes else ():
         first = date_by_request(rows[0])
-        recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
+        recent = changes[bisect_left(times, first.began - DAMPENING_S) : bisect_right(times, first.began + ROUNDING_S)]
         scores = (
             one for one in reversed(recent) if one.name == f"{SCORE}{first.resource}" and first.role == "promoted"
         )
@@ -82,21 +82,21 @@ def _may_evict(change: Assignment) -> bool:
 
 def _is_of_stop(store: Store, change: Assignment, stop: Outage) -> bool:
     """Return whether a new promotion score may come from the stop itself, or from a recovery that is under way."""
-    is_recovery = any(0 <= stop.began - (one.ts or inf) <= REACTION_S for one in find_failures(store))
-    return is_recovery or get_time(change) >= stop.began - SLACK_S * stop.is_coarse
+    is_recovery = any(0 <= stop.began - (one.ts or inf) <= DAMPENING_S for one in find_failures(store))
+    return is_recovery or get_time(change) >= stop.began - ROUNDING_S * stop.is_coarse
 
 
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:
     from pcmklog.state.placement.attributes import blame_attribute, blame_score, set_attribute  # noqa: PLC0415 - rare
 
     first, is_new = date_by_request(rows[0]), not change.old
-    since = get_time(change) - SETTLED_S * is_new
+    since = get_time(change) - ESTABLISHED_SERVICE_S * is_new
     own = (run for run in list_runs(store) if (run.resource, run.node) == (first.resource, first.source))
     is_score = change.name.startswith(SCORE)
     own = (run for run in own if run.role == "promoted" or not is_score)
-    if not any(run.first_seen <= since and first.began - SLACK_S <= (run.until or inf) for run in own):
+    if not any(run.first_seen <= since and first.began - ROUNDING_S <= (run.until or inf) for run in own):
         return None
-    chosen = find_input(store, first.began + SLACK_S) or find_input(store)
+    chosen = find_input(store, first.began + ROUNDING_S) or find_input(store)
     if chosen is None or (cib := load_cib(store, chosen.source)) is None or change.node not in cib.nodes:
         return None
     for node in cib.nodes if is_score else ():  # the other scores as they were then
@@ -120,7 +120,7 @@ def _is_blocked(store: Store, eviction: Eviction) -> bool:
     first = eviction.outages[0]
     return any(
         first.resource in one.resources
-        and (one.at or -inf) - REACTION_S <= first.began <= (one.until or inf)
+        and (one.at or -inf) - DAMPENING_S <= first.began <= (one.until or inf)
         and any(eviction.change.name in reason.attributes for reason in one.roots)
         for one in find_blockages(store)
         if one.intent not in ("planned", "failure")

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
+from pcmklog.common.windows import EPISODE_GAP_S, MAX_ZONE_DIFFERENCE_S, SLOW_OPERATION_S, ZONE_STEP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, group_rows
@@ -22,10 +23,7 @@ from pcmklog.words import clock, day
 SAME_FAILURE_S = 3.0  # seconds in which controller, transition and scheduler report one failure
 PROXMOX_ROUND_S = 15.0  # ... and the manager of Proxmox HA, which looks every ten seconds
 REMOTE_LOSS_S = 15.0  # seconds in which the interrupted operations of a lost remote node are counted
-SERIES_GAP_S = 300.0  # seconds without a further failure of an operation that end a series
 MAX_EXPLAINED_OF_SERIES = 5
-MAX_RUNTIME_S = 900.0  # seconds that an operation may have run: the scheduler names the time when it began
-ZONE_STEP_S, MAX_ZONE_SHIFT_S = 900.0, 26 * 3600.0  # zones differ by quarters of an hour
 MAX_REPORT_DELAY_S = 120.0  # from the time that is named to the line, where that is to prove another zone
 MIN_RECORD_AGE_S = 60.0  # a younger record may be the first news of an operation that took long
 GOOD_STATUSES = {"", "ok", "not running", "promoted", "master", "cancelled", "pending", "degraded"}
@@ -207,7 +205,7 @@ def _find_repeated(groups: _Groups, row: ResourceOperation, began: float | None)
     if _get_rank(row) < 2 or row.ts is None:
         return _find_near(groups, row)
     if began is not None:
-        return groups.first(began - SAME_FAILURE_S, began + MAX_RUNTIME_S)
+        return groups.first(began - SAME_FAILURE_S, began + SLOW_OPERATION_S)
     return groups.last(row.ts + SAME_FAILURE_S)
 
 
@@ -223,7 +221,7 @@ def _find_zone_shift(groups: _Groups, row: ResourceOperation, began: float) -> f
     anchors = [latest.ts] if latest is not None and latest.ts is not None and _get_rank(latest.rows[0]) < 2 else []
     for anchor in [*anchors, *([row.ts] if began > row.ts + SAME_FAILURE_S else [])]:
         steps, delay = divmod(anchor - began + SAME_FAILURE_S, ZONE_STEP_S)
-        if delay <= MAX_REPORT_DELAY_S and abs(steps * ZONE_STEP_S) <= MAX_ZONE_SHIFT_S:
+        if delay <= MAX_REPORT_DELAY_S and abs(steps * ZONE_STEP_S) <= MAX_ZONE_DIFFERENCE_S:
             return steps * ZONE_STEP_S
     return 0.0
 
@@ -363,7 +361,7 @@ def _is_before_logs(store: Store, node: str, group: _Group) -> bool:
 def _may_be_shifted(group: _Group) -> bool:
     """Return whether a record seems old by just the difference of two zones."""
     age = (group.rows[0].ts or 0.0) - (group.ts or 0.0) + SAME_FAILURE_S
-    return ZONE_STEP_S <= age <= MAX_ZONE_SHIFT_S and age % ZONE_STEP_S <= MIN_RECORD_AGE_S
+    return ZONE_STEP_S <= age <= MAX_ZONE_DIFFERENCE_S and age % ZONE_STEP_S <= MIN_RECORD_AGE_S
 
 
 def _select_series_starts(told: Sequence[tuple[str, _Group]]) -> list[int]:
@@ -374,7 +372,7 @@ def _select_series_starts(told: Sequence[tuple[str, _Group]]) -> list[int]:
         if group.ts is None:
             continue
         this = (node, group.rows[0].name, _get_task(group), group.ts)
-        goes_on = before is not None and before[:3] == this[:3] and group.ts - before[3] < SERIES_GAP_S
+        goes_on = before is not None and before[:3] == this[:3] and group.ts - before[3] < EPISODE_GAP_S
         series, before = series + 1 if goes_on else 0, this
         if series < MAX_EXPLAINED_OF_SERIES:
             found.append(n)

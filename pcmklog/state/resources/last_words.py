@@ -27,11 +27,11 @@ STARTUP = compile_lazily(
 COMMAND = compile_lazily(r"USER=\S+ ; COMMAND=(?:\S*/)?(\S+)(.*)")  # of sudo
 CONTROL_SUFFIX = compile_lazily(r"-?(?:ctl|admin|cli)$")
 STOP_VERBS = frozenset({"stop", "shutdown", "quit", "graceful-stop"})
-SHUTDOWN_S = 30.0  # for which a service may log on while it ends
+SERVICE_ENDING_S = 30.0  # for which a service may log on while it ends
 SESSION = compile_lazily(
     r"session (opened|closed) for user (\S+)"
 )  # pam_unix; agents start daemons through su or runuser
-SESSION_S = 30.0  # a session that was open for longer is not one of a monitor
+MONITOR_SESSION_S = 30.0  # a session that was open for longer is not one of a monitor
 REPORTERS = ("", "systemd", "kernel")
 MIN_STEM = 4
 COMMON_WORDS = frozenset({"service", "server", "system", "clone", "group"})
@@ -45,7 +45,7 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
     name = re.compile(rf"(?<![a-z])(?:{'|'.join(stems)})", re.IGNORECASE)
     programs, units = list_programs(names), map_descriptions(store, node)
     opened: set[int | None] = set()
-    lines = read_lines(store, node, since - SESSION_S, until)
+    lines = read_lines(store, node, since - MONITOR_SESSION_S, until)
     for place, line in enumerate(lines):
         session = SESSION.search(line.message)
         if session and session[1] == "opened":
@@ -96,7 +96,7 @@ def find_final_stop(
         elif end:
             words = {CONTROL_SUFFIX.sub("", word) for word in re.findall(r"[\w-]+", text.lower())}
             is_about_it = is_own or of_unit or not words.isdisjoint(programs)
-            if (is_about_it and STARTUP.search(text)) or (is_own and line.ts > end.ts + SHUTDOWN_S):
+            if (is_about_it and STARTUP.search(text)) or (is_own and line.ts > end.ts + SERVICE_ENDING_S):
                 end = None
     return end
 

@@ -12,6 +12,7 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.requests import read_effective_fencings
@@ -20,7 +21,6 @@ from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.store import Query, Row, Store, once
 
-SLACK_S = 2.0  # timestamps of whole seconds, and clocks
 PRECISE_SLACK_S = 0.2  # what clocks differ by where timestamps have fractions, beside their known error
 PRIMITIVES = Query(
     requires="resource.*",
@@ -42,8 +42,7 @@ where kind = 'controller.resource_active_at_stop' and fields->>'when' like 'shut
 order by ts, id
 """,
 )
-# seconds that a side without quorum may take to stop its resources: a log that ends before leaves it open
-STOPPING_S = 15.0
+QUORUM_LOSS_STOPS_S = 15.0  # that a partition without quorum may take to stop its resources
 MANAGING_ROLES = ("messaging", "mcp", "controller", "executor")
 
 
@@ -80,7 +79,7 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
         places, start = running.setdefault(run.resource, {}), results[run.since_event or 0]
         for node, first in places.items() if start.task == "start" else ():  # a migration ends the run at its source
             mark = left.get((run.resource, node))
-            stays = mark is not None and first.first_seen <= mark.ts <= start.ts + SLACK_S
+            stays = mark is not None and first.first_seen <= mark.ts <= start.ts + SAME_MOMENT_S
             probe = probes.get(first)
             if (
                 not stays
@@ -135,22 +134,24 @@ def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:
         return False
     if twice.until is not None:
         return twice.until > twice.ts
-    return twice.left or covered.covers(twice.ts, STOPPING_S, twice.node)
+    return twice.left or covered.covers(twice.ts, QUORUM_LOSS_STOPS_S, twice.node)
 
 
 def _add_stop(twice: DoubleStart, stop: ResourceOperation | None, errors: Mapping[str, float]) -> DoubleStart:
     """Add the stop that left one instance; one in the same moment as the start elsewhere may have come first."""
     if stop is None:
         return twice
-    slack = SLACK_S if stop.is_coarse else PRECISE_SLACK_S + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0)
+    slack = (
+        SAME_MOMENT_S if stop.is_coarse else PRECISE_SLACK_S + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0)
+    )
     is_later = stop.node == twice.peer or stop.ts - twice.ts > slack
     return twice._replace(until=stop.ts if is_later else twice.ts, events=[*twice.events, stop.event])
 
 
 def _was_lost(ends: list[float], began: float, ts: float) -> bool:
     """Return whether it is unknown if the resource still ran at `ts`; the ends are in their order."""
-    first = bisect_left(ends, began - SLACK_S)
-    return first < len(ends) and ends[first] <= ts + SLACK_S
+    first = bisect_left(ends, began - SAME_MOMENT_S)
+    return first < len(ends) and ends[first] <= ts + SAME_MOMENT_S
 
 
 def _list_ends(store: Store) -> list[tuple[str, float, bool]]:

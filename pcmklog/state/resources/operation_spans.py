@@ -4,8 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from math import inf
 from operator import attrgetter
 
-from pcmklog.state.resources.operations import NO_EVENT, ROUNDING_S, ResourceOperation
-from pcmklog.state.resources.witnesses import SAME_S, read_witnesses
+from pcmklog.common.windows import ROUNDING_S, SAME_RESULT_S
+from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.spans import OperationSpan, Outcome
 from pcmklog.store import Store, once
 
@@ -33,7 +34,9 @@ def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
             continue
         if row.stage == "request":
             earlier = requests.get(key)
-            if row.task == "monitor" or (earlier and row.ts - earlier.ts <= SAME_S):  # the DC and the node both log it
+            if row.task == "monitor" or (
+                earlier and row.ts - earlier.ts <= SAME_RESULT_S
+            ):  # the DC and the node both log it
                 continue
             if row.ts - unrequested.pop(key, -inf) <= ROUNDING_S:
                 continue

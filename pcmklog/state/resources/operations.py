@@ -3,6 +3,7 @@
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.store import Query, Store
 
@@ -14,7 +15,6 @@ Result = Literal["ok", "not running", "promoted", "timed out", "not installed", 
 CHANGING_TASKS = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 FINAL_TASKS = {"stop": ("stop",), "demote": ("demote",), "promote": ("promote",)}
 """The operations that complete a planned action; for all other actions it is the start."""
-ROUNDING_S = 1.0  # by which a timestamp of whole seconds may put a result before its plan
 NO_EVENT = -1  # of an operation whose line is no event
 
 

@@ -7,6 +7,7 @@ noticed, so it replaces that time where the logs have one.
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import LOSS_TO_PLAN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -14,14 +15,14 @@ from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.service_lines import SLOW_STOP_S, UNIT_CLASSES, Config, Moment, Period, ServiceLines
-from pcmklog.state.resources.tracker import PLANNING_S, Course, Downtime, Step
+from pcmklog.state.resources.tracker import Course, Downtime, Step
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 
 MAX_SEARCHED = 20
 """For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
 MAX_UNKNOWN_STOPS = 50  # the same for the slow stops of resources whose agent is unknown
-MAX_SEARCH_S = 600.0
+MAX_ONSET_SEARCH_S = 600.0  # before an outage was noticed, in which the service's own lines can date it
 UNFINISHED_STOP_S = 10.0  # after the request for a stop without a result, a later line may be about another stop
 
 
@@ -99,7 +100,9 @@ def _bound_failure(resource: str, outage: Downtime, starts: TimeIndex) -> Period
     onset = outage.onset
     noticed = coalesce(onset.noticed, onset.latest)
     # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
-    since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
+    since = max(
+        noticed - MAX_ONSET_SEARCH_S, noticed - LOSS_TO_PLAN_S if onset.earliest is None else onset.earliest - 1
+    )
     if start := starts.last(f"{resource} {outage.source}", onset.latest - 1):
         since = max(since, start.ts)
     return Period(resource, outage.source, since, noticed)

@@ -10,20 +10,17 @@ from functools import cached_property
 from math import inf
 from operator import attrgetter
 
+from pcmklog.common.windows import FAILBACK_S, MOVE_S, REACTION_S, ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.config.changes import list_manual_change_times
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.tables import MOVES, Outage, OutageReason, choose_reason
-from pcmklog.state.resources.tracker import MOVE_S
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store
 
-JOIN_S = 60.0  # from the return of a node to the failback
-CHANGE_S = 5.0  # from a change of the configuration to the move that it asks for
-IDLE_S = 20.0  # the longest time without any operation between the stop and the start of one move
-SLACK_S = 1.0  # for timestamps of whole seconds
+MAX_MOVE_IDLE_S = 20.0  # the longest time without any operation between the stop and the start of one move
 STARTING_TASKS = ("start", "promote")
 
 
@@ -44,15 +41,17 @@ def find_return_before(store: Store, node: str | None, at: float) -> Absence | N
     """Return the absence from which a node had come back just before a time, unless a node has left since."""
     absences = read_absences(store)
     own = (absence for absence in absences if absence.node == node)
-    ended = next((absence for absence in own if -SLACK_S <= at - coalesce(absence.rejoined, inf) <= JOIN_S), None)
-    if ended and any(coalesce(ended.rejoined, inf) < other.left <= at + SLACK_S for other in absences):
+    ended = next(
+        (absence for absence in own if -ROUNDING_S <= at - coalesce(absence.rejoined, inf) <= FAILBACK_S), None
+    )
+    if ended and any(coalesce(ended.rejoined, inf) < other.left <= at + ROUNDING_S for other in absences):
         return None
     return ended
 
 
 def was_changed_manually(store: Store, at: float) -> bool:
     """Return whether somebody changed the configuration just before a move began."""
-    return has_time_between(list_manual_change_times(store), at - CHANGE_S, at + SLACK_S)
+    return has_time_between(list_manual_change_times(store), at - REACTION_S, at + ROUNDING_S)
 
 
 def was_asked_for(store: Store, node: str, since: float, until: float) -> bool:
@@ -60,7 +59,7 @@ def was_asked_for(store: Store, node: str, since: float, until: float) -> bool:
     if was_changed_manually(store, since):
         return True
     departures = (absence.left for absence in read_absences(store) if absence.node == node)
-    return any(since - SLACK_S <= left <= until + JOIN_S for left in departures)
+    return any(since - ROUNDING_S <= left <= until + FAILBACK_S for left in departures)
 
 
 class _Judge:
@@ -103,7 +102,7 @@ class _Judge:
         stopped = coalesce(outage.stopped, outage.began)
         if outage.requested is None:  # the log has only results, so the gap includes the start itself
             return bool(coalesce(outage.ended, stopped) - stopped <= MOVE_S)
-        return bool(outage.requested - stopped - self._busy_time.measure(stopped, outage.requested) <= IDLE_S)
+        return bool(outage.requested - stopped - self._busy_time.measure(stopped, outage.requested) <= MAX_MOVE_IDLE_S)
 
     def _is_failback(self, move: Outage, previous: Outage) -> bool:
         """Return whether a move only reverses the previous outage because the former node is back."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import LEFT_DOWN_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.fact import UNKNOWN, Fact
@@ -18,7 +19,7 @@ from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation
 from pcmklog.state.resources.tables import IN_PLACE, Outage, Run, index_services, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.status.observations import CIB, RUNNING, SLACK_S, Instance, Observation, list_observations
+from pcmklog.state.status.observations import CIB, RUNNING, Instance, Observation, list_observations
 from pcmklog.store import Store, once
 from pcmklog.words import natural
 
@@ -26,7 +27,6 @@ CHANGES = f"""
 stage in ('result', 'confirmation') and ts > ?
 and (task in {CHANGING_TASKS} or task = 'monitor' and result in ('not running', 'failed'))
 """
-REACTION_S = 30.0  # a log that ends sooner after a stop leaves open whether a start followed
 WITHOUT_PACEMAKER = ("no pacemaker", "stopped", "no corosync", "booted")
 State = Literal["running", "unpromoted", "down", "stopped", "removed", "unknown"]
 
@@ -56,7 +56,7 @@ def find_places_at(store: Store, at: float, observations: Sequence[Observation])
     """Return where the resources ran at a time, from the logs and the observations up to that time."""
     places = {name: _load_history(store).find_place(name, at) for name in index_services(store)}
     if newest := {name: one for one in observations for name in one.resources}:
-        changes = _Changes(store, min(one.ts for one in newest.values()) - SLACK_S, at)
+        changes = _Changes(store, min(one.ts for one in newest.values()) - SAME_MOMENT_S, at)
         for name, one in newest.items():
             places[name] = _carry_forward(name, one, places.get(name, Place("unknown")), changes)
     return places | {name: Place("unknown") for name in _list_changing(store, at)}
@@ -220,7 +220,7 @@ def _carry_forward(name: str, seen: Observation, logged: Place, changes: _Change
     The cluster does not know what runs on an unclean node, and does not watch an unmanaged resource: there, too, the
     logs decide.
     """
-    instances, since = seen.resources[name], seen.ts - SLACK_S
+    instances, since = seen.resources[name], seen.ts - SAME_MOMENT_S
     shown = {one.node: one for one in instances if one.node and one.state in RUNNING}
     added = {node for node in logged.nodes if node not in shown and changes.was_found(name, node, since)}
     has_moved = bool(added) and len(instances) == 1 and not changes.is_cloned(name)
@@ -277,7 +277,7 @@ def _has_no_pacemaker(store: Store) -> bool:
 def _find_settled(store: Store) -> float:
     """Return the time up to which the logs show all reactions of the cluster: they go on, or it became idle."""
     idle = (event.ts for event in store.events("controller.state") if "-> S_IDLE" in event.text)
-    return max(filter(None, (*idle, coalesce(find_coverage(store).find_end(), -inf) - REACTION_S)), default=-inf)
+    return max(filter(None, (*idle, coalesce(find_coverage(store).find_end(), -inf) - LEFT_DOWN_S)), default=-inf)
 
 
 def _is_settled(outage: Outage, settled: float) -> bool:

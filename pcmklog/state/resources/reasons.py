@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.parsers import daemons
@@ -17,7 +18,6 @@ from pcmklog.store import Row, Store
 from pcmklog.words import shorten_at_character
 
 MAX_REASON_CHARS = 160
-SAME_RUN_S = 1.0  # the executor logs all output of an operation when it ends
 EXIT_REASON = "ocf-exit-reason:"
 NO_REASON = compile_lazily(
     r"(?i)\b(?:(?<!failed: )exit code \d+|called \S*drbdadm .*|command output: *)$"
@@ -179,7 +179,7 @@ def _choose_reason(rows: Sequence[Row]) -> str:
     telling = [text for text in complaints if not CODE_NAME.fullmatch(text) and not SUMMARY.search(text)]
     errors = [row.words for row in printed if TROUBLE.search(row.words)]
     complaints = complaints and (telling or errors or complaints)
-    first = find_first_error(row.words for row in printed if (printed[-1].ts or 0) - (row.ts or 0) <= SAME_RUN_S)
+    first = find_first_error(row.words for row in printed if (printed[-1].ts or 0) - (row.ts or 0) <= ROUNDING_S)
     texts = given or complaints or ([first] if first else [row.words for row in printed])
     if given and all(UNEXPLAINED.search(text) for text in given):  # what the agent called says more
         lines = [line for row in printed for line in BREAK.split(row.words)]

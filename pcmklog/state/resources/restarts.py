@@ -10,6 +10,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DYING_S, RECENT_ACTIVITY_S, SLOW_EFFECT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Resource
@@ -29,9 +30,6 @@ from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store, once
 
 MAX_COMMANDS = 10  # the latest are examined, because each needs a search of the logs
-LOOK_BACK_S = 86400.0
-EFFECT_S = 60.0  # from a command to the stop or the probe that it causes
-DYING_S = 5.0  # after a fatal error, in which a program may still log a backtrace or its shutdown
 MAX_DYING_LINES = 100
 MAX_LINES = 3
 FATAL = compile_lazily(
@@ -110,7 +108,7 @@ def _find_resource(store: Store, name: str) -> Resource | None:
 
 
 def _has_recorded_failure(store: Store, run: Run, command: Activity) -> bool:
-    since, until = coalesce(run.since, -inf), command.ts + EFFECT_S
+    since, until = coalesce(run.since, -inf), command.ts + SLOW_EFFECT_S
     failures = (one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == (run.resource, run.node))
     times = [failure.ts for failure in failures]
     times += (death.failed.ts for death in find_unmanaged_deaths(store) if death.resource == run.resource)
@@ -119,9 +117,9 @@ def _has_recorded_failure(store: Store, run: Run, command: Activity) -> bool:
 
 def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
     unit = next(iter(map_units(store).get(run.resource, ())), "")
-    since = max(_date_start(store, run, unit, command.ts), command.ts - LOOK_BACK_S)
+    since = max(_date_start(store, run, unit, command.ts), command.ts - RECENT_ACTIVITY_S)
     programs = _list_own_programs(store, run, unit)
-    lines = read_lines(store, run.node, since, command.ts + EFFECT_S, skipped_formats=CLUSTER_FORMATS)
+    lines = read_lines(store, run.node, since, command.ts + SLOW_EFFECT_S, skipped_formats=CLUSTER_FORMATS)
     own = [line for line in lines if line.node == run.node and line.program.lower() in programs]
     before = [line for line in own if line.ts < command.ts]
     fatal_error = _find_fatal_error(store, before, own[len(before) :])
@@ -132,7 +130,7 @@ def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
 def _date_start(store: Store, run: Run, unit: str, until: float) -> float:
     """Return when a resource's program was last started.  Earlier lines are those of another process."""
     confirmed: float = coalesce(run.since, -inf)
-    steps = index_unit_steps(store).between([run.node], confirmed - EFFECT_S, until)
+    steps = index_unit_steps(store).between([run.node], confirmed - SLOW_EFFECT_S, until)
     own = sorted((step for step in steps if step.unit == unit), key=attrgetter("ts", "id"))
     if not own or own[-1].kind != "unit.started":
         return confirmed

@@ -11,6 +11,7 @@ from math import floor
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import SLOW_JOB_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import find_software, list_program_names
@@ -26,7 +27,6 @@ CLUSTER_FORMATS = ("pacemaker", "corosync")
 MAX_SEARCHES = 20
 """The logs are searched for a service's own line at most this often, because each search unpacks them."""
 MAX_AGENT_SEARCHES = 50  # the same for the line of an agent
-BRIEF_S = 1.0  # a shorter operation dates the service well enough, so the logs are not searched
 SLOW_STOP_S = 3.0  # from the request for a stop to its effect
 
 Config = dict[str, dict[str, str]]
@@ -116,7 +116,7 @@ class ServiceLines:
         agent = self._get_agent(period.resource)
         software = find_software(agent)
         wording = software.wordings.get(key)
-        if not wording or period.until - period.since < BRIEF_S or self._searches_left == 0:
+        if not wording or period.until - period.since < SLOW_JOB_S or self._searches_left == 0:
             return []
         self._searches_left -= 1
         programs = list_program_names(agent) | {software.service or software.name, *software.names}

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.tables import Outage, choose_reason, group_by_service
@@ -10,7 +11,6 @@ from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
-MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
 
 
 def merge_outages(outages: Iterable[Outage]) -> list[Outage]:
@@ -87,5 +87,5 @@ def _is_wholly_stopped(rows: Sequence[Outage]) -> bool:
 
 def was_cut_off(outage: Outage) -> bool:
     """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
-    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - coalesce(outage.earliest, inf)
+    is_dated = outage.latest - outage.began <= SAME_MOMENT_S < outage.began - coalesce(outage.earliest, inf)
     return bool(outage.sign in ("operation", "fencing") and is_dated)

@@ -9,6 +9,7 @@ from math import inf
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
@@ -31,7 +32,7 @@ from pcmklog.state.resources.tables import (
     date_by_request,
     sum_known_downtime,
 )
-from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
+from pcmklog.state.resources.tracker import REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
@@ -61,7 +62,6 @@ order by i.source, w.path
 IMPLICIT = compile_lazily(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 REMOTE = ("ocf", "remote")  # the agent of the connection to a remote node
 WRAPPERS = ("master", "clone", "bundle")
-TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again
 WAKING_S = 2.0  # too short for a service to count as back after a pause
 PAUSE_SIGNS: Mapping[str, Sign] = {"machine": "pause", "all-silent": "silence"}
 
@@ -198,7 +198,7 @@ def join_dependents(outages: Sequence[Outage]) -> list[Outage]:
 def _waits_for(outer: Outage, inner: Outage) -> bool:
     if outer.stopped is None or outer.ended is None or inner.ended is None:
         return False
-    return abs(inner.began - outer.stopped) <= REACTION_S and inner.ended <= outer.ended <= inner.ended + PLANNING_S
+    return abs(inner.began - outer.stopped) <= REACTION_S and inner.ended <= outer.ended <= inner.ended + LOSS_TO_PLAN_S
 
 
 def _has_run_on(store: Store, service: Course, down: Downtime) -> bool:
@@ -206,7 +206,7 @@ def _has_run_on(store: Store, service: Course, down: Downtime) -> bool:
     away = find_absence(store, down.source, down.onset.noticed) if down.cause == "node lost" and down.ended else None
     if away is None or away.rejoined is None or away.fenced or away.booted:
         return False
-    since, until = away.rejoined - REACTION_S, away.rejoined + PLANNING_S
+    since, until = away.rejoined - REACTION_S, away.rejoined + LOSS_TO_PLAN_S
     rivals = {one.fields.get("node") for one in store.events("dc.another") if since <= (one.ts or inf) <= until}
     own = (row for row in read_witnesses(store).operations if (row.node, row.resource) == (away.node, service.name))
     tasks = (row.task for row in own if away.left < row.ts <= until and row.task not in ("probe", "monitor", "notify"))
@@ -243,7 +243,7 @@ def _list_unseen(sight: Sight, down: Downtime) -> list[str]:
     until = down.ended.ts if down.ended else max(since, coalesce(sight.coverage.find_end(), since))
     if down.ended and not down.asked:
         until = coalesce(down.requested, until)
-        if until - since < TAKEOVER_S:
+        if until - since < LEFT_DOWN_S:
             return []
     majority = sight.list_unlogged_majority(since) if down.cause == "no quorum" else []
     return majority or sight.list_unseen(since, until, down.asked)

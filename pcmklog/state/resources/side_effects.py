@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
@@ -18,7 +19,6 @@ if TYPE_CHECKING:
 
 MAX_EXAMINED = 20
 """For so many transitions with restarts, the latest, the CIB is read."""
-SLACK_S = 1.0  # timestamps of whole seconds
 STOP_S = 600.0  # from a plan to its stop, if no other plan follows
 RECOVERY_S = 60.0  # after a failure, in which it explains a move
 REQUIRED = "required"  # as in "due to required db start"; pacemaker 2.0 to 3.0: lib/pengine, pe__action2reason
@@ -74,14 +74,14 @@ def is_implied(move: Move) -> bool:
 
 
 def _examine_transition(store: Store, transition: Transition, until: float) -> Iterator[SideEffect]:
-    since, until = transition.ts - SLACK_S, min(until + SLACK_S, transition.ts + STOP_S)
+    since, until = transition.ts - ROUNDING_S, min(until + ROUNDING_S, transition.ts + STOP_S)
     services = {name for name, one in index_services(store).items() if one.form not in NO_SERVICES}
     ended = {
         (run.resource, run.node): run
         for run in list_runs(store)
         if run.role == "started" and run.ending in ("stopped", "recovery") and since <= (run.until or inf) <= until
     }
-    chosen = (find_input(store, transition.ts + SLACK_S) or find_input(store)) if ended else None
+    chosen = (find_input(store, transition.ts + ROUNDING_S) or find_input(store)) if ended else None
     cib = load_cib(store, chosen.source) if chosen else None
     for node, plans in group_rows(filter(is_implied, transition.moves), "source").items():
         names = tuple(dict.fromkeys(strip_instance(plan.resource) for plan in plans))
@@ -141,7 +141,7 @@ def _is_recovery(store: Store, transition: Transition, run: Run) -> bool:
     """Return whether a failure or the loss of a node explains a transition."""
     if run.ending != "stopped" or transition.fences or any(move.action == "recover" for move in transition.moves):
         return True
-    return has_time_between(_list_failure_times(store), transition.ts - RECOVERY_S, transition.ts + SLACK_S)
+    return has_time_between(_list_failure_times(store), transition.ts - RECOVERY_S, transition.ts + ROUNDING_S)
 
 
 @once

@@ -8,21 +8,20 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import LEFT_DOWN_S, NOTABLE_WAIT_S, ROUNDING_S, SHUTDOWN_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.dc_activity import read_dc_activity
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals, select_intervals
 from pcmklog.state.nodes.run_index import find_last_run
-from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
+from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, group_by_service, list_outages
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow
 from pcmklog.store import Store, once
 
-MIN_OUTAGE_S = 30.0  # of one that ended; a shorter one is a move
-MIN_IDLE_S = 15.0  # ... unless the DC had nothing to do for so long
-SAME_SHUTDOWN_S = 60.0  # by which the Pacemaker of another node may have stopped earlier, in the shutdown of a cluster
-SLACK_S = 1.0
+# By which the Pacemaker of another node may have stopped earlier, in the shutdown of a cluster.
+CLUSTER_SHUTDOWN_S = 60.0
 MAX_EXAMINED = 100  # outages, the latest
 
 Trigger = Literal["shutdown", "standby"]
@@ -79,7 +78,7 @@ def _is_clean_wait(store: Store, rows: Sequence[Outage]) -> bool:
     if still_down := [row for row in rows if row.ended is None]:
         return all(find_places(store)[row.resource].state == "down" for row in still_down)
     stopped, requested = _find_wait(rows)
-    return requested - stopped >= MIN_OUTAGE_S or _was_dc_idle(store, rows)
+    return requested - stopped >= LEFT_DOWN_S or _was_dc_idle(store, rows)
 
 
 def _find_wait(rows: Sequence[Outage]) -> tuple[float, float]:
@@ -89,8 +88,8 @@ def _find_wait(rows: Sequence[Outage]) -> tuple[float, float]:
 def _was_dc_idle(store: Store, rows: Sequence[Outage]) -> bool:
     stopped, requested = _find_wait(rows)
     return (
-        requested - stopped >= MIN_IDLE_S
-        and read_dc_activity(store).measure_idleness(stopped - SLACK_S, requested) >= MIN_IDLE_S
+        requested - stopped >= NOTABLE_WAIT_S
+        and read_dc_activity(store).measure_idleness(stopped - ROUNDING_S, requested) >= NOTABLE_WAIT_S
     )
 
 
@@ -106,7 +105,7 @@ def _was_left_waiting(store: Store, stranding: Stranding) -> bool:
     if all(get_value_at(group_intervals(store, "standby")[node], first.began) == "yes" for node in members):
         return True
     promotions = (row for row in list_outages(store) if row.role == "promoted")
-    return first.target in members and not any(row.covers(stopped + MIN_IDLE_S) for row in promotions)
+    return first.target in members and not any(row.covers(stopped + NOTABLE_WAIT_S) for row in promotions)
 
 
 def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
@@ -115,7 +114,7 @@ def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
     if shutdown := find_shutdown(store, node, at):
         trigger, event = "shutdown", shutdown.stopping_event
     else:
-        recent = select_intervals(group_intervals(store, "standby")[node], at - SLACK_S, at + SLACK_S)
+        recent = select_intervals(group_intervals(store, "standby")[node], at - ROUNDING_S, at + ROUNDING_S)
         if not (standby := next((one for one in recent if one.value == "yes"), None)):
             return None
         trigger, event = "standby", standby.proof
@@ -133,18 +132,18 @@ def _list_spares(store: Store, source: str, at: float, back: float) -> Iterator[
         pacemaker = pacemaker or find_last_run(store, node, "controller", at)  # pacemakerd logs little
         corosync = corosync or pacemaker
         absence = find_absence(store, node, at)
-        together_until = at + FOLLOWING_S
+        together_until = at + SHUTDOWN_S
         if get_value_at(group_intervals(store, "standby")[node], at) == "yes":
             # If the node was still up when the service came back, then its standby mode had kept the service down.
             together_until = min(together_until, back)
         if absence and at < coalesce(absence.rejoined, inf) and not (corosync and _began_after(corosync, absence.left)):
-            if absence.booted is not None and absence.booted <= at - SAME_SHUTDOWN_S:
+            if absence.booted is not None and absence.booted <= at - CLUSTER_SHUTDOWN_S:
                 yield Spare(node, "no corosync")
         elif corosync is None or coalesce(corosync.stopping, corosync.ended, inf) <= together_until:
             continue
         elif pacemaker is None or _began_after(corosync, coalesce(pacemaker.ended, inf)):
             yield Spare(node, "no pacemaker", corosync.began_event)
-        elif pacemaker.how == "stopped" and coalesce(pacemaker.ended, inf) < at - SAME_SHUTDOWN_S:
+        elif pacemaker.how == "stopped" and coalesce(pacemaker.ended, inf) < at - CLUSTER_SHUTDOWN_S:
             yield Spare(node, "pacemaker stopped", pacemaker.stopping_event)
         elif coalesce(pacemaker.stopping, pacemaker.ended, inf) > together_until:
             yield Spare(node, "unknown")

@@ -5,6 +5,7 @@ from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 from pcmklog.state.onset import Sign
@@ -19,7 +20,6 @@ OutageReason = Literal["failure", "fencing", "move", "failback", "stop"]
 """Why a service was down.  `outage_reasons.py` decides it."""
 FAULTS = ("failure", "fencing")
 MOVES = ("failback", "move")
-SAME_STOP_S = 10.0  # from the stop of one member of a group to that of the next
 
 
 class Service(NamedTuple):
@@ -204,7 +204,7 @@ def _is_later_failure(outage: Outage, earlier: Sequence[Outage]) -> bool:
         return False
     ends = (coalesce(row.stopped, row.began) if row.is_left_stopped else coalesce(row.ended, inf) for row in earlier)
     last_end: float = max(ends)
-    return outage.began > last_end + SAME_STOP_S
+    return outage.began > last_end + GROUP_STOP_S
 
 
 @once

@@ -2,11 +2,11 @@
 
 from collections.abc import Sequence
 
+from pcmklog.common.windows import FAILBACK_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.nodes.shutdowns import find_shutdown
-from pcmklog.state.resources.outage_reasons import JOIN_S, SLACK_S, was_changed_manually
-from pcmklog.state.resources.service_outages import MOMENT_S
+from pcmklog.state.resources.outage_reasons import was_changed_manually
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.start_failure import FailureKind
@@ -36,10 +36,10 @@ def map_timeout_outages(store: Store, outages: Sequence[Outage]) -> dict[Outage,
 
 def _find_timeout(store: Store, timeouts: TimeIndex, node: str, at: float) -> int | None:
     """Return the event of the timeout that began the shutdown in which a node was at a time."""
-    run = find_shutdown(store, node, at + SLACK_S, SLACK_S)
+    run = find_shutdown(store, node, at + ROUNDING_S, ROUNDING_S)
     if run is None or run.stopping is None:
         return None
-    near = timeouts.between([node], run.stopping - MOMENT_S, run.stopping + SLACK_S)
+    near = timeouts.between([node], run.stopping - SAME_MOMENT_S, run.stopping + ROUNDING_S)
     return int(near[0].id) if near else None
 
 
@@ -47,4 +47,4 @@ def _is_move_back(store: Store, move: Outage, before: Outage) -> bool:
     """Return whether the cluster itself soon moved a service back to the node that it had left."""
     if before.ended is None or move.destination != before.source:
         return False
-    return move.began - before.ended <= JOIN_S and not was_changed_manually(store, move.began)
+    return move.began - before.ended <= FAILBACK_S and not was_changed_manually(store, move.began)

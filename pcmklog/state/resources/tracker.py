@@ -16,6 +16,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LOSS_TO_PLAN_S, MOVE_S, SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Line
@@ -24,7 +25,7 @@ from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
-from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
+from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.onset import Onset
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.renames import Rename, list_renames
@@ -43,11 +44,9 @@ REPLICA = compile_lazily(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 WAS_PROMOTED = compile_lazily(r"\s*(?:Promoted|Master)\b")
 INCONCLUSIVE = ("cancelled", "pending", "not installed")
 STOPPED = ("ok", "not running")
-MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart
 REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
-HANDOVER_S = 1.0  # from the result of a start to the request for one that is ordered after it
-PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
-FENCING_S = 10.0  # logs that end sooner after a fencing became due leave its outcome open
+ORDERED_START_S = 1.0  # from the result of a start to the request for one that is ordered after it
+FENCING_OUTCOME_S = 10.0  # logs that end sooner after a fencing became due leave its outcome open
 MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
 
 
@@ -148,7 +147,7 @@ class Course:
                 self.outages.remove(down)
             role.down = None
         for last in self.outages[-2:]:  # of copies that come back together, the one that had gone counts
-            if (last.role, last.source) == (role.name, node) and last.ended and at.ts - last.ended.ts < HANDOVER_S:
+            if (last.role, last.source) == (role.name, node) and last.ended and at.ts - last.ended.ts < ORDERED_START_S:
                 last.target = node
         if node not in role.nodes:
             role.nodes[node] = role.changed = at
@@ -226,7 +225,7 @@ class _StartSeries:
             return
         if row.stage == "request":
             self.requests.append(row.ts)
-            self._began[row.resource] = self._last_began if row.ts - self._last_ended <= HANDOVER_S else row.ts
+            self._began[row.resource] = self._last_began if row.ts - self._last_ended <= ORDERED_START_S else row.ts
         elif (began := self._began.pop(row.resource, None)) is not None and row.ok:
             self._last_began, self._last_ended = began, row.ts
 
@@ -325,10 +324,10 @@ class Tracker:
         due = [(row.node, row.ts) for row in stops if row.result not in (*STOPPED, *INCONCLUSIVE)]
         pending = [row for row in self._store.table("fencing") if row.wanted and not row.ended]
         due += ((row.target, row.wanted) for row in pending)
-        nodes = {node for node, ts in due if end - ts < FENCING_S}
+        nodes = {node for node, ts in due if end - ts < FENCING_OUTCOME_S}
         # A node that fences itself cannot log the result, however long the logs of the other nodes continue.
         own = (row for row in pending if row.origin == row.target)
-        nodes.update(row.target for row in own if not self._coverage.covers(row.wanted, FENCING_S, row.target))
+        nodes.update(row.target for row in own if not self._coverage.covers(row.wanted, FENCING_OUTCOME_S, row.target))
         for node in sorted(nodes):
             self._lose(NodeLoss(node, end, None, None))
 
@@ -371,7 +370,7 @@ class Tracker:
 
     def _place_as_planned(self, loss: NodeLoss, noticed: float) -> None:
         """Learn from the scheduler what ran on a lost node whose log does not show it."""
-        for plan in self._plans.between([loss.node], noticed - REACTION_S, noticed + PLANNING_S):
+        for plan in self._plans.between([loss.node], noticed - REACTION_S, noticed + LOSS_TO_PLAN_S):
             service = self._get_service(plan.resource)
             is_copy = plan.resource != service.name  # the other copies may be missing in the logs as well
             roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
@@ -476,7 +475,7 @@ class Tracker:
         quorum = select_intervals(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
         if quorum and quorum[0].value == "no":
             departure = self._departures.first(row.node, quorum[0].since - REACTION_S, quorum[0].since + REACTION_S)
-            follows = find_shutdown(self._store, row.node, row.ts + FOLLOWING_S, slack_s=FOLLOWING_S)
+            follows = find_shutdown(self._store, row.node, row.ts + SHUTDOWN_S, slack_s=SHUTDOWN_S)
             return "stopped" if departure and departure.is_planned and follows else "no quorum"
         return "recovery" if row.ts <= self._recovering_until else "stopped"
 

@@ -15,7 +15,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 REQUEST_S = 4.0  # from the last stop of a move to the request for the first start
-REACTION_S = 10.0  # from a change of the CIB to the first stop
+CHANGE_TO_STOP_S = 10.0  # from a change of the CIB to the first stop, if a transition is in progress
 
 
 def list_unrestarted(store: Store) -> list[Outage]:
@@ -40,7 +40,7 @@ def _was_tried_again(outage: Outage) -> bool:
 def _select_unasked(store: Store, rows: Sequence[Outage]) -> list[Outage]:
     """Return those that had to leave their node beside another member, or that went with a disabled resource."""
     first = rows[0]
-    changes = (one for one in read_changes(store) if one.ts >= first.began - REACTION_S)
+    changes = (one for one in read_changes(store) if one.ts >= first.began - CHANGE_TO_STOP_S)
     values = [value for change in changes for value in change.values]
     if disabled := {one.owner for one in values if one.name == "target-role"}:
         is_known = disabled <= {name for row in rows for name in (row.resource, row.parent)}  # else it may be a group

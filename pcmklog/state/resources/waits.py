@@ -9,18 +9,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import zip_longest
 from math import inf
 
+from pcmklog.common.windows import NOTABLE_WAIT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.resources.activities import Activities, Track, Wait, WaitKind, index_activities
 from pcmklog.state.resources.tables import IN_PLACE
 from pcmklog.store import Row, Store
 
 WAITING_S = 5.0  # the cluster plans a start in less
-HANDOVER_S = 2.0  # from the end of one thing to the begin of what waited for it
+WAIT_HANDOVER_S = 2.0  # from the end of one activity to the start of what waited for it
 SKEW_S = 0.5  # by which the clocks of two nodes may put these in the wrong order
 MAX_CHAIN, MAX_PARALLEL = 50, 20  # operations of other resources that are followed back, and compared at each step
 HOLDUPS: tuple[WaitKind, ...] = ("delay", "fencing", "election")  # of those at the same time, the first counts
 WITHIN_FENCING: tuple[WaitKind, ...] = ("detection", "delay")
-NOTABLE_S = 15.0  # a shorter wait surprises nobody
 
 
 def is_stop_unfinished(outage: Row) -> bool:
@@ -111,11 +111,11 @@ def _select_own(phase: Wait, outage: Row, activities: Activities) -> Track:
 def _fill(since: float, until: float, tracks: Sequence[Track]) -> Iterator[Wait]:
     """Yield what the first track has in a time range, and in its gaps what the next ones have."""
     if not tracks:
-        if until - since > HANDOVER_S:
+        if until - since > WAIT_HANDOVER_S:
             yield Wait("unexplained", since, until)
         return
     for wait in tracks[0].clip(since, until):
-        if wait.began - since > HANDOVER_S:
+        if wait.began - since > WAIT_HANDOVER_S:
             yield from _fill(since, wait.began, tracks[1:])
         yield wait
         since = wait.ended
@@ -129,16 +129,16 @@ def _explain_gap(gap: Wait, node: str, activities: Activities) -> list[Wait]:
     """
     chain: list[Wait] = []
     until = gap.ended
-    while until - gap.began > HANDOVER_S and len(chain) < MAX_CHAIN:
-        ending = activities.list_ending(until - HANDOVER_S, until + SKEW_S, MAX_PARALLEL)
+    while until - gap.began > WAIT_HANDOVER_S and len(chain) < MAX_CHAIN:
+        ending = activities.list_ending(until - WAIT_HANDOVER_S, until + SKEW_S, MAX_PARALLEL)
         first = min(ending, key=lambda wait: wait.began, default=None)
         if first is None or first.began >= until:
             break
         chain.append(first._replace(began=max(first.began, gap.began), ended=min(first.ended, until)))
         until = chain[-1].began
-    if until - gap.began <= HANDOVER_S:
+    if until - gap.began <= WAIT_HANDOVER_S:
         return chain[::-1]
-    absences = activities.get_track("waiting for a node", node).clip(gap.began, until + HANDOVER_S)
+    absences = activities.get_track("waiting for a node", node).clip(gap.began, until + WAIT_HANDOVER_S)
     rests = activities.get_track("idle"), Track(away for away in absences if away.ended <= until)
     return [*_fill(gap.began, until, rests), *reversed(chain)]
 
@@ -157,6 +157,6 @@ def select_main_waits(outage: Row, waits: Iterable[Wait]) -> list[Wait]:
     """Return the waits for the one thing that took most of an outage, if that is not the service itself."""
     foreign = (wait for wait in waits if wait.kind in (*HOLDUPS, "operation"))
     for same in group_rows(foreign, "kind", "subject", "task").values():
-        if sum(wait.seconds for wait in same) > max(NOTABLE_S, coalesce(outage.seconds, inf) / 2):
+        if sum(wait.seconds for wait in same) > max(NOTABLE_WAIT_S, coalesce(outage.seconds, inf) / 2):
             return same
     return []

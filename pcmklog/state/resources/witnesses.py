@@ -11,6 +11,7 @@ from math import inf
 from operator import attrgetter, itemgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.files.excerpts import is_short_copy
 from pcmklog.state.membership.tenures import date_additions, date_removals
@@ -21,8 +22,7 @@ from pcmklog.store import Store, once
 
 OPERATIONS = "kind in ('resource.action_sent', 'resource.execution_requested') or stage in ('result', 'confirmation')"
 EXITS = f"kind = 'executor.operation' and stage = 'exit' and daemon = 'lrmd' and task in {CHANGING_TASKS}"
-SAME_S = 5.0  # between two reports of one result
-DELAY_S = 60.0  # by which a report of another node may be late, or its clock be wrong
+LATE_REPORT_S = 60.0  # by which a report of another node may be late, or its clock be wrong
 DC_STATES = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
 NO_DC_STATES = ("S_NOT_DC", "S_PENDING", "S_STOPPING", "S_RELEASE_DC", "S_TERMINATE")
 
@@ -61,7 +61,7 @@ class Sight:
         return lost if 2 * len(lost) > len(self.nodes) else []
 
     def _lacks_log(self, node: str, since: float, until: float) -> bool:
-        has_ended = coalesce(self.coverage.find_end(node), -inf) < since - SAME_S
+        has_ended = coalesce(self.coverage.find_end(node), -inf) < since - SAME_RESULT_S
         return has_ended or self.coverage.is_logged(node, since, until).is_no
 
     def _is_away(self, node: str, since: float, until: float) -> bool:
@@ -69,14 +69,14 @@ class Sight:
 
     def _list_absences(self, node: str, since: float, until: float) -> list[Absence]:
         own = self.absences.get(node, ())
-        return [one for one in own if one.left <= since + SAME_S and until <= coalesce(one.rejoined, inf)]
+        return [one for one in own if one.left <= since + SAME_RESULT_S and until <= coalesce(one.rejoined, inf)]
 
     def _is_watched(self, since: float, until: float) -> bool:
         return any(
-            began <= since + DELAY_S
+            began <= since + LATE_REPORT_S
             and until <= ended
             and not self.coverage.list_gaps(node, since, until)
-            and not any(began <= one.left <= until + SAME_S for one in self.absences.get(node, ()))
+            and not any(began <= one.left <= until + SAME_RESULT_S for one in self.absences.get(node, ()))
             for node, began, ended in (*self.watches, *(one for one in self.resumed if one[1] <= since))
         )
 
@@ -135,7 +135,7 @@ def _select_inferred_starts(
     starts = (row for row in operations if row.task == "start" and row.stage != "request")
     last_results = {(row.node, row.resource): row.ts for row in starts}
     for start in _infer_starts(operations):
-        has_result = last_results.get((start.node, start.resource), -inf) >= start.ts - SAME_S
+        has_result = last_results.get((start.node, start.resource), -inf) >= start.ts - SAME_RESULT_S
         may_be_cut = is_short_copy(store) or not find_coverage(store).covers(start.ts, 0.0, start.node)
         if is_unlogged(start) or (may_be_cut and not has_result):
             yield start
@@ -167,10 +167,10 @@ def select_unreported(
     names = ((row, {row.node, row.observer} if row.stage == "result" else {row.node}) for row in known)
     for row, node in ((row, node) for row, nodes in names for node in nodes):
         own = times.get((node, row.resource, row.task), [])
-        first = bisect_left(own, row.ts - SAME_S, key=itemgetter(0))
-        same = own[first : bisect_right(own, row.ts + SAME_S, key=itemgetter(0))]
+        first = bisect_left(own, row.ts - SAME_RESULT_S, key=itemgetter(0))
+        same = own[first : bisect_right(own, row.ts + SAME_RESULT_S, key=itemgetter(0))]
         near = same or sorted(own[max(first - 1, 0) : first + 1], key=lambda one: abs(one[0] - row.ts))[:1]
-        repeated.update(place for ts, place in near if abs(ts - row.ts) <= DELAY_S)
+        repeated.update(place for ts, place in near if abs(ts - row.ts) <= LATE_REPORT_S)
     return [row for place, row in enumerate(reports) if place not in repeated]
 
 
@@ -190,7 +190,7 @@ def _list_blanks(coverage: Coverage, node: str, reporting: Collection[str], last
     end = coverage.find_end(node)
     if end is None or node not in reporting:
         yield -inf, inf
-    elif end < max(last, coalesce(coverage.find_end(), end) - 2 * SAME_S):
+    elif end < max(last, coalesce(coverage.find_end(), end) - 2 * SAME_RESULT_S):
         yield end, inf
     yield from ((gap.began, gap.until) for gap in coverage.list_gaps(node))
 

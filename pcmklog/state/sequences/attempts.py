@@ -5,11 +5,12 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.state.sequences.record import LONGEST_S, SLACK_S, list_sequences
+from pcmklog.common.windows import ROUNDING_S
+from pcmklog.state.sequences.record import LONGEST_FAILING_START_S, list_sequences
 from pcmklog.state.sequences.units import list_service_events
 from pcmklog.store import Store, once
 
-SAME_ATTEMPT_S = 20.0  # between the starts of two layers, or two turns of a restart loop
+NEXT_LAYER_S = 20.0  # between the starts of two layers, or two turns of a restart loop
 
 
 class Attempt(NamedTuple):
@@ -47,11 +48,13 @@ def find_next_stop(store: Store, node: str, at: float) -> float:
 def select_attempt(signs: Sequence[Attempt], at: float) -> Attempt | None:
     """Return the first sign of the start or stop that was under way at a time."""
     place = bisect_right(signs, at, key=lambda sign: sign.at)
-    if place < len(signs) and signs[place].kind == "startup" and signs[place].at <= at + SLACK_S:
+    if place < len(signs) and signs[place].kind == "startup" and signs[place].at <= at + ROUNDING_S:
         place += 1
     found = None
     for sign in (signs[index] for index in reversed(range(place))):
-        if at - sign.at > LONGEST_S or (found and (sign.kind != found.kind or found.at - sign.at > SAME_ATTEMPT_S)):
+        if at - sign.at > LONGEST_FAILING_START_S or (
+            found and (sign.kind != found.kind or found.at - sign.at > NEXT_LAYER_S)
+        ):
             break
         found = sign
     return found

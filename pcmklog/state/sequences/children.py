@@ -8,12 +8,11 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import DaemonRun
-
-TIMESTAMP_S = 1.0
 
 
 def put_children_in_order(runs: Sequence[DaemonRun]) -> list[DaemonRun]:
@@ -63,6 +62,6 @@ class UnloggedChildren:
 
     def _has_forks(self, parent: DaemonRun) -> bool:
         """Return whether forks are logged in the run of a pacemakerd."""
-        since = -inf if parent.began is None else parent.began - TIMESTAMP_S
+        since = -inf if parent.began is None else parent.began - ROUNDING_S
         following = bisect_right(self._starts, parent.last or -inf)
         return has_time_between(self._forks, since, self._starts[following] if following < len(self._starts) else inf)

@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.sequences.gaps import Gap, read_gaps
 from pcmklog.store import Store
 
-SLACK_S = 1.0  # seconds: timestamps of whole seconds
 WRITERS = "select source, list(distinct node) as nodes from event where node is not null group by source"
 NO_NODES: frozenset[str] = frozenset()
 
@@ -51,7 +51,7 @@ class Coverage:
         No in a gap, and for a node without logs.  Unknown before its first line and after its last one, unless a peer
         shows a gap there: it may have been quiet or off.
         """
-        if any(begin - SLACK_S <= since and until <= end + SLACK_S for begin, end in self.spans.get(node, ())):
+        if any(begin - ROUNDING_S <= since and until <= end + ROUNDING_S for begin, end in self.spans.get(node, ())):
             return Fact.yes()
         if gaps := self.list_gaps(node, since, until):
             return Fact.no(*gaps[0].evidence)
@@ -85,7 +85,7 @@ class Coverage:
 
         Negative if it ended before that time, None if no log had begun by then.
         """
-        ends = [end - ts for begin, end in self._spans(node, but) if begin <= ts + SLACK_S]
+        ends = [end - ts for begin, end in self._spans(node, but) if begin <= ts + ROUNDING_S]
         return max(ends, default=None)
 
     def covers(self, ts: float, seconds: float, node: str = "", *, but: str = "") -> bool:

@@ -11,18 +11,18 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun, EndSign, get_time
 from pcmklog.state.sequences.gaps import Gap
-from pcmklog.state.sequences.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
+from pcmklog.state.sequences.units import FAILED_START_S, FAILURE_KINDS, is_severe, name_service
 from pcmklog.store import Store
 
-TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
 ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
 FATAL = compile_lazily(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
 SIGABRT = 6
-BRIEF_S = 2.0
+BRIEF_RUN_S = 2.0  # a daemon that ends sooner has not completed its start
 
 
 def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[Gap] = ()) -> None:
@@ -51,10 +51,10 @@ def end_failed_start(store: Store, node: str, runs: Sequence[DaemonRun]) -> None
     run, controller = last.get(MCP), last.get("controller")
     if run is None or run.how != "running" or (controller and controller.how == "running"):
         return
-    if run.began is None or run.last is None or run.last - run.began > BRIEF_S:
+    if run.began is None or run.last is None or run.last - run.began > BRIEF_RUN_S:
         return
     for event in store.events(*FAILURE_KINDS, node=node):
-        if 0 < get_time(event) - run.last <= STARTUP_S and name_service(event) == "Pacemaker" and is_severe(event):
+        if 0 < get_time(event) - run.last <= FAILED_START_S and name_service(event) == "Pacemaker" and is_severe(event):
             run.how, run.ended = "failed", run.last
             run.events["ended"] = event.id
             return
@@ -62,7 +62,7 @@ def end_failed_start(store: Store, node: str, runs: Sequence[DaemonRun]) -> None
 
 def is_in_gap(last: float | None, booted: float | None, gaps: Sequence[Gap]) -> bool:
     """Return whether lines are missing between a node's last line and its boot, so that it may have been shut down."""
-    return any((last or 0.0) <= gap.began + TIMESTAMP_S and gap.began < (booted or 0.0) for gap in gaps)
+    return any((last or 0.0) <= gap.began + ROUNDING_S and gap.began < (booted or 0.0) for gap in gaps)
 
 
 def _end_if_aborted(run: DaemonRun, last: Event | None) -> None:
@@ -82,7 +82,7 @@ def _may_end_in_gap(run: DaemonRun, runs: Sequence[DaemonRun], gap: Gap) -> bool
     following = (other.began for other in runs if other.role == run.role and other is not run and other.began)
     return (
         last is not None
-        and last <= gap.began + TIMESTAMP_S
+        and last <= gap.began + ROUNDING_S
         and all(began <= last or began > gap.began for began in following)
     )
 
@@ -97,11 +97,11 @@ class _MessagingLog(NamedTuple):
         """Return whether the Corosync that its clients lost at this time went on to log."""
         place = bisect_right(self.starts, ts)
         following = self.starts[place] if place < len(self.starts) else inf
-        for place in range(bisect_left(self.events, ts - TIMESTAMP_S, key=get_time), len(self.events)):
+        for place in range(bisect_left(self.events, ts - ROUNDING_S, key=get_time), len(self.events)):
             event = self.events[place]
             if get_time(event) >= following:
                 return False
-            if get_time(event) > ts + TIMESTAMP_S / 10 or event.kind in ALIVE_KINDS:
+            if get_time(event) > ts + ROUNDING_S / 10 or event.kind in ALIVE_KINDS:
                 return True
         return False
 
@@ -111,7 +111,7 @@ def _end_messaging(run: DaemonRun, runs: Sequence[DaemonRun], log: _MessagingLog
     for event in lost:
         if event.ts is None or (run.began is not None and event.ts < run.began):
             continue
-        if run.stopping is not None and event.ts >= run.stopping - TIMESTAMP_S:
+        if run.stopping is not None and event.ts >= run.stopping - ROUNDING_S:
             if run.how == "running" and not log.continues_after(event.ts):  # its last word is not in this log
                 run.end(event, "stopped", sign=EndSign.CLIENTS)
             continue
@@ -132,5 +132,5 @@ def _end_mcp(runs: Sequence[DaemonRun], event: Event) -> None:
             or event.ts is None
         ):
             continue
-        if (run.began is None or run.began < event.ts) and (run.last is None or run.last <= event.ts + TIMESTAMP_S):
+        if (run.began is None or run.began < event.ts) and (run.last is None or run.last <= event.ts + ROUNDING_S):
             run.end(event, "killed", sign=EndSign.CLIENTS)

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
 
+from pcmklog.common.windows import JOIN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
@@ -14,8 +15,7 @@ from pcmklog.store import Row, Store
 
 TRIES = 3  # so many failures of one connection are more than a race at startup
 ELECTION_S = 25.0  # after the wait for a DC, in which an election has its result
-SAME_START_S = 150.0  # between two waits for a DC that belong to one start
-PENDING_S = 120.0  # without a DC, and without a message about it
+DC_WAIT_GAP_S = 150.0  # between two waits for a DC that belong to one start
 MAX_EVIDENCE = 40
 JOINING = (
     "controller.cib_failed", "controller.executor_failed", "dc.timeout", "controller.state", "join.not_answered",
@@ -69,15 +69,15 @@ def _check_wait(events: Sequence[Row], began: float, until: float) -> tuple[Fail
     states, timeouts, delays = kinds["controller.state"], kinds["dc.timeout"], kinds["controller.start_delayed"]
     pending = next((event.ts for event in states if get_first_field(event, "to") == "S_PENDING"), None)
     expiries = [event.ts for event in timeouts if "Input I_DC_TIMEOUT" in event.text]
-    if any(later - earlier < SAME_START_S for earlier, later in pairwise(expiries)):
+    if any(later - earlier < DC_WAIT_GAP_S for earlier, later in pairwise(expiries)):
         return FailureKind.NO_DC_FOUND, began
     if timeouts and pending is not None and until - timeouts[0].ts >= ELECTION_S:
         return FailureKind.NO_DC_ELECTED, began
     if sum("own welcome" in event.text for event in kinds["dc.conflict"]) >= TRIES:
         return FailureKind.OWN_WELCOME_DISCARDED, began
-    if pending is not None and until - pending >= PENDING_S:
+    if pending is not None and until - pending >= JOIN_S:
         return FailureKind.STAYED_PENDING, pending
-    if delays and not states and until - delays[0].ts >= PENDING_S:
+    if delays and not states and until - delays[0].ts >= JOIN_S:
         return FailureKind.STAYED_STARTING, delays[0].ts
     return None
 

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DIRECT_COMMAND_S, SAME_ATTEMPT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event
@@ -16,8 +17,8 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, OF_CHILDREN, DaemonRun
 from pcmklog.state.sequences.failed_joins import list_failed_joins
 from pcmklog.state.sequences.start_failure import CMAN, COROSYNC, ENDINGS, PACEMAKER, UNDATED, FailedStart, FailureKind
 from pcmklog.state.sequences.units import (
+    FAILED_START_S,
     FAILURE_KINDS,
-    STARTUP_S,
     UnitFailure,
     classify_unit_failure,
     identify_unit,
@@ -28,10 +29,8 @@ from pcmklog.store import Query, Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
 OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
-ORDER_S = 5.0  # from an order to stop to its begin
-ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
-SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
-SBD_WAIT_S = 300.0  # from the begin of pacemakerd's wait for sbd to the timeout of its unit, at most
+EARLY_EXIT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
+SBD_UNIT_WAIT_S = 300.0  # from the begin of pacemakerd's wait for sbd to the timeout of its unit, at most
 NO_LAST_WORDS = ("corosync.failed", "corosync.exited", *OF_CHILDREN)  # the plugin reports the ends of its children
 UNUSABLE = compile_lazily(
     "parser error|No interfaces defined|requires an explicit nodeid|appears twice|number of links"
@@ -97,7 +96,7 @@ def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
     end = coalesce(run.stopping, run.ended)
     if end is None or run.how not in ("stopped", "failed", "exited"):
         return None
-    if _index_orders(store).has(run.node, max(end - ORDER_S, coalesce(run.began, -inf)), end + LAST_WORDS_S):
+    if _index_orders(store).has(run.node, max(end - DIRECT_COMMAND_S, coalesce(run.began, -inf)), end + LAST_WORDS_S):
         return None
     until = end + (OVERTAKING_S if run.how == "failed" else 0.0)
     errors = _index_errors(store).between([run.node], max(end - LAST_WORDS_S, coalesce(run.began, -inf)), until)
@@ -113,9 +112,9 @@ def find_failed_start(store: Store, node: str, since: float = -inf, until: float
         return None
     last = max(one.at for one in own)
     starts = (run for run in read_runs(store) if run.node == node and run.role in (MESSAGING, "mcp"))
-    if any(run.how != "refused" and last + ATTEMPT_S < coalesce(run.began, -inf) <= until for run in starts):
+    if any(run.how != "refused" and last + SAME_ATTEMPT_S < coalesce(run.began, -inf) <= until for run in starts):
         return None
-    return min((one for one in own if last - one.at <= ATTEMPT_S), key=lambda one: not one.reason)
+    return min((one for one in own if last - one.at <= SAME_ATTEMPT_S), key=lambda one: not one.reason)
 
 
 def is_file_refused(store: Store, file: ConfigFile) -> bool:
@@ -123,7 +122,7 @@ def is_file_refused(store: Store, file: ConfigFile) -> bool:
     if (failed := find_failed_start(store, file.node or "")) is None:
         return False
     errors = store.events("corosync.config_error", node=file.node)
-    last = (event.text for event in errors if abs((event.ts or inf) - failed.at) <= ATTEMPT_S)
+    last = (event.text for event in errors if abs((event.ts or inf) - failed.at) <= SAME_ATTEMPT_S)
     return any(row.source == file.source for row in store.table("config_error")) or any(map(UNUSABLE.search, last))
 
 
@@ -144,7 +143,7 @@ def list_failed_starts(store: Store) -> list[FailedStart]:
 def _list_corosync_exits(store: Store) -> Iterator[FailedStart]:
     kind = FailureKind.COROSYNC_EXITED
     for run in read_runs(store):
-        if run.role != MESSAGING or run.began is None or run.ended is None or run.ended - run.began > STARTUP_S:
+        if run.role != MESSAGING or run.began is None or run.ended is None or run.ended - run.began > FAILED_START_S:
             continue
         if words := find_last_words(store, run):
             yield FailedStart(run.node, COROSYNC, kind, words.ts, words.ts, (words.id,), words.text.rstrip("!. "))
@@ -184,7 +183,7 @@ def _list_timeouts(store: Store) -> Iterator[FailedStart]:
 
 def _is_last_word(store: Store, wait: Event, until: float) -> bool:
     """Return whether pacemakerd started no daemon between the begin of a wait and a time soon after it."""
-    if wait.ts is None or not 0 <= until - wait.ts <= SBD_WAIT_S:
+    if wait.ts is None or not 0 <= until - wait.ts <= SBD_UNIT_WAIT_S:
         return False
     return not _index_forks(store).between([wait.node or ""], wait.ts, until)
 

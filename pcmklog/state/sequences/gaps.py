@@ -10,6 +10,7 @@ from typing import Literal, NamedTuple
 
 import numpy as np
 
+from pcmklog.common.windows import SAME_RESULT_S, ZONE_STEP_S
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
@@ -19,9 +20,7 @@ from pcmklog.model import Line
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
-DELAY_S = 5.0  # between a node's own line about its work and that of a peer
 UNSYNCED_S = 60.0  # from a line that a reset took out of the page cache until the peers have lost the node
-ZONE_S = 900  # a log without a zone may differ from the true time by a multiple of this
 MAX_WITNESSES = 3
 ROTATED = Query(
     requires="rotation",
@@ -59,7 +58,7 @@ with told as (
     (fields->>'old') <> '(unset)'
     -- A first value may be an old one that a join passes on, unless it is the present time in some zone.
     or starts_with(fields->>'name', 'last-failure-')
-      and (abs(ts - try_cast(fields->>'new' as bigint)) + {DELAY_S}) % {ZONE_S} < 2 * {DELAY_S}
+      and (abs(ts - try_cast(fields->>'new' as bigint)) + {SAME_RESULT_S}) % {ZONE_STEP_S} < 2 * {SAME_RESULT_S}
   )
   union all
   select id, ts, peer, last_value(
@@ -67,10 +66,10 @@ with told as (
   ) over (partition by peer, pid order by id), role, 'request' from told where role = 'controller'
   qualify kind = 'resource.execution_requested'
 ), own as (
-  select distinct node, role, floor(ts / {DELAY_S}) as period from event where {EVERYDAY}
+  select distinct node, role, floor(ts / {SAME_RESULT_S}) as period from event where {EVERYDAY}
 )
 select w.* from work w semi join own using (node, role)
-anti join own o on o.node = w.node and o.period = floor(w.ts / {DELAY_S})
+anti join own o on o.node = w.node and o.period = floor(w.ts / {SAME_RESULT_S})
 where w.node <> w.peer order by w.ts, w.id
 """  # noqa: S608 - of constants
 CLUSTER_LOGS = f"""
@@ -120,8 +119,10 @@ def find_silences(
     for work in works:
         place = bounds.searchsorted(work.ts)
         began, until = float(bounds[place - 1]), float(bounds[place])
-        is_unsynced = has_time_between(crashes, work.ts - DELAY_S, min(until + DELAY_S, work.ts + UNSYNCED_S))
-        if min(work.ts - began, until - work.ts) > DELAY_S + error_s and not is_unsynced:
+        is_unsynced = has_time_between(
+            crashes, work.ts - SAME_RESULT_S, min(until + SAME_RESULT_S, work.ts + UNSYNCED_S)
+        )
+        if min(work.ts - began, until - work.ts) > SAME_RESULT_S + error_s and not is_unsynced:
             found.setdefault((began, until), []).append(work)
     return [Gap(began, until, tuple(own[:MAX_WITNESSES])) for (began, until), own in found.items()]
 

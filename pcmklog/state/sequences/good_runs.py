@@ -4,18 +4,18 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from itertools import islice, pairwise
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.daemon_run import OF_CHILDREN, DaemonRunRow, read_runs
-from pcmklog.state.sequences.record import BAD_OUTCOMES, FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import BAD_OUTCOMES, FIRST_STARTS_S, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.store import Store, once
 
 MAX_COMPARED = 5
 RETRY_S = 600.0  # between two attempts to start a node
-SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
-SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
+GOOD_STARTUP_S = 3.0  # for which the daemons of a good startup outlive it
 FAILED_CHANGES = """
 stage = 'result' and task in ('start', 'stop', 'promote', 'demote') and result not in ('ok', 'cancelled', 'pending')
 """
@@ -28,8 +28,8 @@ def has_faults(store: Store, sequence: SequenceRecord) -> bool:
     """
     if sequence.deviations or sequence.failures:
         return True
-    until = min(sequence.latest, sequence.ended + (FIRST_STARTS_S if sequence.kind == "startup" else SLACK_S))
-    if _index_failed_operations(store).has(sequence.node, sequence.began - SLACK_S, until):
+    until = min(sequence.latest, sequence.ended + (FIRST_STARTS_S if sequence.kind == "startup" else ROUNDING_S))
+    if _index_failed_operations(store).has(sequence.node, sequence.began - ROUNDING_S, until):
         return True
     return sequence.kind == "startup" and not _have_daemons_lasted(store, sequence)
 
@@ -134,8 +134,8 @@ def list_good_sequences(store: Store) -> list[SequenceRecord]:
     for startup in list_sequences(store):
         run = _map_runs(store).get(startup.messaging)
         is_alone = startup.kind == "startup" and not startup.has_pacemaker
-        if is_alone and run and run.how == "stopped" and (run.last or 0.0) - startup.began > SURVIVED_S:
-            good.append(startup._replace(ended=startup.began + SETTLED_S))
+        if is_alone and run and run.how == "stopped" and (run.last or 0.0) - startup.began > SURVIVAL_S:
+            good.append(startup._replace(ended=startup.began + GOOD_STARTUP_S))
     return good
 
 
@@ -143,7 +143,9 @@ def _have_daemons_lasted(store: Store, startup: SequenceRecord) -> bool:
     parent = _map_runs(store).get(startup.mcp or startup.messaging)
     if parent is not None and parent.how == "failed":
         return False
-    return not index_daemon_ends(store).has(startup.node, startup.began, min(startup.ended + SETTLED_S, startup.latest))
+    return not index_daemon_ends(store).has(
+        startup.node, startup.began, min(startup.ended + GOOD_STARTUP_S, startup.latest)
+    )
 
 
 @once

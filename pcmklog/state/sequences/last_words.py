@@ -7,6 +7,7 @@ daemon's own message is the only witness.  Such a message counts only if the pro
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import DYING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Event
@@ -17,8 +18,6 @@ from pcmklog.store import Store
 MESSAGING_LOST = "pacemaker.messaging_lost"
 FAILURES = (MESSAGING_LOST, "ipc.cib_lost", "daemon.start_failed")
 EXITING = "daemon.exiting"
-CLEANUP_S = 5.0  # for which a daemon may still log after it has decided to exit
-UNASKED_S = 5.0  # after the loss of Corosync, in which pacemakerd begins to shut down by itself
 
 
 def end_by_last_words(store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[Event]) -> None:
@@ -44,7 +43,7 @@ def _is_continued(run: DaemonRun, last_of_role: float | None) -> bool:
     """Return whether a run also stands for a later process of its daemon, whose start is not logged."""
     if run.last is None or last_of_role is None:
         return False
-    return run.is_open and last_of_role > run.last + CLEANUP_S
+    return run.is_open and last_of_role > run.last + DYING_S
 
 
 def _find_collapsed_parents(store: Store, node: str, runs: Sequence[DaemonRun]) -> set[int]:
@@ -54,7 +53,7 @@ def _find_collapsed_parents(store: Store, node: str, runs: Sequence[DaemonRun]) 
     for run in runs:
         if run.role != MCP or run.stopping is None:
             continue
-        loss = losses.first(node, max(run.stopping - UNASKED_S, coalesce(run.began, -inf)), run.stopping)
+        loss = losses.first(node, max(run.stopping - DYING_S, coalesce(run.began, -inf)), run.stopping)
         if loss is not None and (loss.ts, loss.id) < (run.stopping, run.events["stopping"]):
             collapsed.add(run.id)
     return collapsed
@@ -64,7 +63,7 @@ def _list_last_words(run: DaemonRun, messages: TimeIndex) -> list[Event]:
     """Return the messages about a failure or an exit that a process logged in its last seconds."""
     if run.last is None:
         return []
-    since = max(run.last - CLEANUP_S, coalesce(run.began, -inf))
+    since = max(run.last - DYING_S, coalesce(run.began, -inf))
     recent = (row.event for row in messages.between([run.role], since, run.last))
     own = [event for event in recent if event.pid is None or run.pid in (None, event.pid)]
     if run.role == MCP:  # it survives the other failures

@@ -9,6 +9,7 @@ a unit can come days after the boot.
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, ROUNDING_S, SYSLOG_START_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
@@ -20,12 +21,8 @@ from pcmklog.store import Store
 
 STARTED, STOPPED = "syslog.started", "syslog.stopped"
 ROTATION_WORDS = ("restart", "(re)start", "imklog")  # logged on SIGHUP too, by sysklogd and by rsyslog before 6
-SAME_START_S = 5.0  # rsyslog and its module imklog each log a line
 MIN_REBOOT_S = 10.0  # a syslog daemon that is back sooner was restarted
-BOOT_S = 120.0  # between the kernel's first line and that of the syslog daemon
-SERVICES_S = 600.0  # from a boot to the start of the cluster
 MAX_DOWN_S = 1800.0  # from the loss of a node to its boot
-TIMESTAMP_S = 1.0
 CLUSTER_FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "proxmox", "sbd")
 PEER_LOST = ("totem.token_lost", "totem.left_without_leave", "fencing.succeeded", "heartbeat.node_dead")
 # The first line of a cluster daemon after each event, if the same process had logged before it.
@@ -105,7 +102,7 @@ def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
     for before in store.rows(BEFORE_MARKERS, [*markers]):
         marker = markers[before.id]
         other = None if before.ts is None else logged.after(marker.node or "", before.ts)
-        if before.is_last or (other and other.ts < get_time(marker) - SAME_START_S) or signs.has_survivor(marker):
+        if before.is_last or (other and other.ts < get_time(marker) - SYSLOG_START_S) or signs.has_survivor(marker):
             yield marker.id
 
 
@@ -116,7 +113,7 @@ def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Ev
         if event.kind == STOPPED:
             stop, last_start = event, None
             continue
-        if last_start is not None and get_time(event) - get_time(last_start) > SAME_START_S:
+        if last_start is not None and get_time(event) - get_time(last_start) > SYSLOG_START_S:
             stop = None
         last_start = event
         yield stop, event
@@ -135,14 +132,14 @@ class _BootDetector:
     def is_boot(self, stop: Event | None, start: Event) -> bool:
         """Return whether the machine came up with this start."""
         node, at = start.node or "", get_time(start)
-        if self._kernel_boots.has(node, max(at - BOOT_S, get_time(stop) if stop else 0.0), at + SAME_START_S):
+        if self._kernel_boots.has(node, max(at - BOOT_S, get_time(stop) if stop else 0.0), at + SYSLOG_START_S):
             return True
         if (stop is not None and at - get_time(stop) <= MIN_REBOOT_S) or self.has_survivor(start):
             return False
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
         lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
-        return bool(lost) or self._daemon_starts.has(node, at - TIMESTAMP_S, at + SERVICES_S)
+        return bool(lost) or self._daemon_starts.has(node, at - ROUNDING_S, at + BOOT_TO_CLUSTER_S)
 
     def has_survivor(self, start: Event) -> bool:
         """Return whether a cluster daemon went on logging; after a boot a new one may get the same pid."""
@@ -150,7 +147,7 @@ class _BootDetector:
         if survivor is None:
             return False
         fresh = self._daemon_starts.between(
-            [start.node or ""], get_time(start) - SAME_START_S, survivor.ts + TIMESTAMP_S
+            [start.node or ""], get_time(start) - SYSLOG_START_S, survivor.ts + ROUNDING_S
         )
         return not any(event.ts <= survivor.ts or event.pid == survivor.pid for event in fresh)
 

@@ -6,13 +6,13 @@ These are the deviations of the kind `out-of-order`.  The rules ORD105 and ORD10
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import ADOPTED, ENDED, FORKED, OUT_OF_ORDER, STOPPING, StepModel, get_child_order
 
-SLACK_S = 1.0  # a timestamp may have whole seconds, and two logs may date one message differently
-BURST_S = 10.0  # in which a parent has forked all of its children
+FORK_BURST_S = 10.0  # in which a parent has forked all of its children
 NEEDED_BY_CONTROLLER = ("scheduler", "attrd", "executor", "fencer", "cib")
 
 
@@ -49,7 +49,7 @@ def drop_later_repetitions(sequence: SequenceDraft, models: Sequence[StepModel])
 def _check_model(sequence: SequenceDraft, models: Sequence[StepModel]) -> Iterator[Deviation]:
     first = sequence.map_first_steps()
     for earlier, later in (pair for model in models for pair in model.orders):
-        if earlier in first and later in first and (delay := first[earlier].ts - first[later].ts) > SLACK_S:
+        if earlier in first and later in first and (delay := first[earlier].ts - first[later].ts) > ROUNDING_S:
             yield Deviation(OUT_OF_ORDER, later, earlier, round(delay, 3), first[later].event)
 
 
@@ -61,7 +61,7 @@ def _list_first_forks(sequence: SequenceDraft) -> list[ObservedStep]:
     if not forks:
         return []
     first_end = min((child.ended for child in sequence.children if child.ended is not None), default=inf)
-    until = min(forks[0].ts + BURST_S, first_end)
+    until = min(forks[0].ts + FORK_BURST_S, first_end)
     return [fork for fork in forks if fork.ts <= until]
 
 
@@ -89,7 +89,7 @@ def _check_early_end(sequence: SequenceDraft) -> Iterator[Deviation]:
         for child in clean
         if child.role in NEEDED_BY_CONTROLLER
         and child.ended is not None
-        and sequence.began <= child.ended <= controller.ended - SLACK_S
+        and sequence.began <= child.ended <= controller.ended - ROUNDING_S
     ]
     if early:
         ended, daemon, event = min(early, key=lambda end: end[0])

@@ -8,9 +8,10 @@ from collections.abc import Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MCP, MESSAGING, DaemonRunRow, read_runs
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Query, Store, once
 
 SILENT_ATTEMPTS = Query(
@@ -89,6 +90,6 @@ def select_run_ids(store: Store, sequence: SequenceRecord) -> set[int]:
         run.id
         for run in map_runs_by_node(store)[sequence.node]
         if (run.parent in parents or run.forked_by in parents)
-        and coalesce(run.began, -inf) <= sequence.ended + SLACK_S
+        and coalesce(run.began, -inf) <= sequence.ended + ROUNDING_S
         and coalesce(run.ended, inf) >= sequence.began
     }

@@ -7,11 +7,12 @@ from collections.abc import Mapping, Sequence
 from math import inf
 from pathlib import PurePosixPath
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.parsers import daemons
 from pcmklog.state.resources.tables import list_runs
-from pcmklog.state.sequences.coverage import SLACK_S, find_coverage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, DaemonRunRow, read_runs
 from pcmklog.state.sequences.record import SequenceRecord, read_sequences
 from pcmklog.state.sequences.start_failure import COROSYNC, ENDINGS, FailureKind
@@ -88,7 +89,7 @@ def _lacks_pacemaker(store: Store, startup: SequenceRecord, until: float) -> boo
         and not _has_gap(store, startup, until)
         and not is_pacemaker_seen_by_peer(store, startup.node, startup.began, until)
         and not _index_resources(store).has(startup.node, startup.began, until)
-        and _find_pacemaker_log_begins(store).get(startup.node, inf) <= startup.ended + SLACK_S
+        and _find_pacemaker_log_begins(store).get(startup.node, inf) <= startup.ended + ROUNDING_S
     )
 
 
@@ -98,7 +99,7 @@ def _lacks_quorum(store: Store, startup: SequenceRecord, until: float) -> bool:
     if before and before.kind in HAS_QUORUM:  # a pacemakerd that adopts its children does not log it again
         return False
     logged = {
-        event.kind for event in index_quorum_messages(store).between([startup.node], startup.began - SLACK_S, until)
+        event.kind for event in index_quorum_messages(store).between([startup.node], startup.began - ROUNDING_S, until)
     }
     return (
         bool(logged)

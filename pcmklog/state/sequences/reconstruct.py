@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from itertools import pairwise, zip_longest
 from math import inf
 
+from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S, SHUTDOWN_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.authors import RunAuthors
@@ -22,11 +23,8 @@ from pcmklog.state.sequences.step_order import order_steps, read_interval_ends, 
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
-SAME_STARTUP_S = 900.0  # seconds in which Pacemaker's start still belongs to the start of Corosync
 COROSYNC_WAIT_S = 60.0  # seconds that pacemakerd may wait for Corosync before it gives up
-SAME_SHUTDOWN_S = 180.0  # seconds in which Corosync's stop still belongs to the stop of Pacemaker
-SLACK_S = 1.0  # timestamps of whole seconds
-SILENCE_S = 30.0  # seconds without a step in which a log may end before anything is known to be missing
+STEP_SILENCE_S = 30.0  # seconds without a step in which a log may end before anything is known to be missing
 LATE_STEPS_S = 180.0  # seconds after its goal in which a startup may have late steps
 PLACES = {"heartbeat": MESSAGING, "remote": MCP}  # daemons that stand in the place of Corosync or pacemakerd
 
@@ -121,7 +119,7 @@ def _is_same_startup(sequence: SequenceDraft, mcp: DaemonRun) -> bool:
     if first.role != MESSAGING or any(run.role == MCP for run in sequence.runs) or mcp.began is None:
         return False
     alive = first.ended is None or first.ended > mcp.began
-    return alive and mcp.began - sequence.began < SAME_STARTUP_S
+    return alive and mcp.began - sequence.began < LONGEST_STARTUP_S
 
 
 def _is_awaited(sequence: SequenceDraft, messaging: DaemonRun) -> bool:
@@ -146,7 +144,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
         if (
             sequence is not None
             and layer not in sequence.layers
-            and run.stopping - max(sequence.ended or 0.0, sequence.began) < SAME_SHUTDOWN_S
+            and run.stopping - max(sequence.ended or 0.0, sequence.began) < SHUTDOWN_S
             and bisect_right(starts, sequence.began) >= bisect_left(starts, run.stopping)  # no restart in between
         ):
             sequence.runs.append(run)
@@ -183,8 +181,8 @@ def _match_steps(
     turn: tuple[float, float],
     authors: RunAuthors,
 ) -> None:
-    low = sequence.began - SLACK_S
-    high = (sequence.ended if sequence.ended is not None else end_of_log) + SLACK_S
+    low = sequence.began - ROUNDING_S
+    high = (sequence.ended if sequence.ended is not None else end_of_log) + ROUNDING_S
     goal = _find_goal(sequence, models) if sequence.kind == "startup" else None
     trail = LATE_STEPS_S if goal is not None and goal.layer == MESSAGING else 0.0
     done: float | None = None
@@ -257,7 +255,7 @@ def _is_cut_off(sequence: SequenceDraft, covered: Coverage) -> bool:
     if sequence.kind == "startup" and any(run.stopping is not None for run in sequence.runs):
         return False  # the log goes on with a request to stop
     last = max((step.ts for step in sequence.steps), default=sequence.began)
-    return not covered.covers(last, SILENCE_S, sequence.node)
+    return not covered.covers(last, STEP_SILENCE_S, sequence.node)
 
 
 def _judge_startup(sequence: SequenceDraft, *, reached: bool) -> str:

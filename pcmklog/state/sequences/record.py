@@ -6,6 +6,7 @@ from itertools import zip_longest
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.state.sequences.draft import Deviation
 from pcmklog.state.sequences.failed_starts import list_failed_starts
@@ -13,9 +14,8 @@ from pcmklog.state.sequences.model import OUT_OF_ORDER
 from pcmklog.state.sequences.start_failure import COROSYNC, FailedStart, FailureKind
 from pcmklog.store import Query, Row, Store, once
 
-SLACK_S = 1.0  # timestamps of whole seconds
 FIRST_STARTS_S = 180.0  # after a node has joined, in which a start of a resource is still part of its startup
-LONGEST_S = 150.0  # systemd gives a start 90 s by default
+LONGEST_FAILING_START_S = 150.0  # systemd gives a start 90 s by default
 BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
 STEPS = Query(
     requires="step",
@@ -127,7 +127,7 @@ def _assign_failures(rows: Sequence[Row], failures: Sequence[FailedStart]) -> di
     for failure in failures:
         place = bisect_right(rows, failure.at, key=lambda row: row.began)
         # A failed start may end in a shutdown, which Corosync then logs at the time of its error or just before.
-        if place and rows[place - 1].kind == "shutdown" and failure.at - rows[place - 1].began <= SLACK_S:
+        if place and rows[place - 1].kind == "shutdown" and failure.at - rows[place - 1].began <= ROUNDING_S:
             place -= 1
         if place and _is_part_of(failure, rows[place - 1]):
             assigned.setdefault(rows[place - 1].id, []).append(failure)
@@ -140,8 +140,8 @@ def _is_part_of(failure: FailedStart, row: Row) -> bool:
         return False
     if "pacemaker" in row.layers:
         # Old versions do not log the join, so their startup reaches its goal although the controller goes on waiting.
-        has_outlasted_goal = failure.at < failure.until and failure.until > row.ended + SLACK_S
-        return bool((row.outcome != "complete" or has_outlasted_goal) and failure.at <= row.ended + SLACK_S)
+        has_outlasted_goal = failure.at < failure.until and failure.until > row.ended + ROUNDING_S
+        return bool((row.outcome != "complete" or has_outlasted_goal) and failure.at <= row.ended + ROUNDING_S)
     was_up = failure.name == COROSYNC and failure.kind is FailureKind.UNIT_ENDED_EARLY
     is_of_unlogged_parent = failure.until > failure.at  # a controller waited, so Pacemaker has a startup of its own
-    return not was_up and not is_of_unlogged_parent and failure.at - row.began <= LONGEST_S
+    return not was_up and not is_of_unlogged_parent and failure.at - row.began <= LONGEST_FAILING_START_S

@@ -21,6 +21,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
+from pcmklog.state.host.boots.sequence_steps import SYSLOG_AFTER_COROSYNC_S
 from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
 from pcmklog.state.sequences.daemon_run import (
     MCP,
@@ -34,7 +35,6 @@ from pcmklog.state.sequences.daemon_run import (
 
 START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
-SAME_BOOT_S = 2.0  # seconds in which a daemon and the syslog daemon of one boot may come up in either order
 TRAILING_LINES_S = 2.5  # seconds in which the last lines of a daemon may trail its end
 SAME_BANNER_S = 15.0  # by which syslog may write a banner later than the daemon's own log; no boot is that fast
 STARTING_KINDS = ("totem.transport", "corosync.engine_loaded", "quorum.provider")  # they follow Corosync's banner
@@ -209,11 +209,13 @@ class RunTracker:
         if event.kind != "system.booted":  # it has the time of the syslog daemon, which may come up well after Corosync
             spans = [(since, until + BACKLOG_S) for since, until in (*spans, *self.banner_waits)]
         first = min((since for since, until in spans if since <= began <= until), default=inf)
-        running = [run for run in running if run.began is None or run.began < min(first, began - SAME_BOOT_S)]
+        running = [
+            run for run in running if run.began is None or run.began < min(first, began - SYSLOG_AFTER_COROSYNC_S)
+        ]
         # A new Corosync has ended the old one by now.
         lost = [run for run in self.runs[self.first_of_boot :] if run.how == "lost"] if running else []
-        lost = [run for run in lost if (run.last or inf) < min(first, began - SAME_BOOT_S)]
-        self._forget_pids(began - SAME_BOOT_S)
+        lost = [run for run in lost if (run.last or inf) < min(first, began - SYSLOG_AFTER_COROSYNC_S)]
+        self._forget_pids(began - SYSLOG_AFTER_COROSYNC_S)
         if not running:
             return
         last = max((*running, *lost), key=lambda run: run.last or 0.0)

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.state.sequences.draft import ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import StepModel
 from pcmklog.store import Store
@@ -24,7 +25,6 @@ POSITIONS = """
 select source, event, min(case when source in (from upwards) then -line else line end) as position
 from witness where event in (select unnest(?::bigint[])) group by source, event order by source
 """
-MAX_LAG_S = 1.0  # by which a syslog may date a message later
 
 
 def read_positions(store: Store, sequences: Sequence[SequenceDraft]) -> list[dict[int, int]]:
@@ -74,7 +74,7 @@ def _follow_own_log(steps: list[ObservedStep], daemon: str, files: Sequence[Mapp
         return steps
     in_order = iter(sorted(own, key=lambda step: positions[step.event]))
     reordered = [next(in_order) if step.daemon == daemon else step for step in steps]
-    return reordered if _is_possible(reordered, {step.event: step.ts + MAX_LAG_S for step in steps}) else steps
+    return reordered if _is_possible(reordered, {step.event: step.ts + ROUNDING_S for step in steps}) else steps
 
 
 def _is_possible(steps: Sequence[ObservedStep], ends: Mapping[int, float]) -> bool:

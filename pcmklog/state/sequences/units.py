@@ -3,6 +3,7 @@
 import re
 from dataclasses import dataclass, field
 
+from pcmklog.common.windows import LEAD_UP_S, RETRY_GAP_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
@@ -20,11 +21,9 @@ UNIT_NAMES = {
     "The Proxmox VE cluster filesystem": "pve-cluster",
 }
 MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
-STARTUP_S = 60.0  # a daemon that ends sooner has failed to start
+FAILED_START_S = 60.0  # a daemon that ends sooner has failed to start
 FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed", "stack.unsupported")
 STATED_START_FAILURES = ("unit.start_failed", "unit.dependency_failed", "pmxcfs.failed", "stack.unsupported")
-EPISODE_S = 900.0  # seconds between failures of one story
-BEFORE_S = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
 HARMLESS = ("dependency", "start-limit-hit", "success")
 # What says more than systemd does; a rule of its own reports each.
 EXPLANATIONS = """
@@ -88,7 +87,7 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         if event.node is None or name is None or not is_severe(event):
             continue
         known = found.setdefault((event.node, name), [])
-        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > EPISODE_S:
+        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > RETRY_GAP_S:
             known.append(UnitFailure(event.node, name))
         known[-1].events.append(event)
     if not found:
@@ -151,7 +150,7 @@ def classify_unit_failure(store: Store, event: Event) -> FailureKind | None:
         return None
     if start.kind == "unit.starting":
         return FailureKind.UNIT_FAILED
-    return FailureKind.UNIT_ENDED_EARLY if (event.ts or 0.0) - start.ts <= STARTUP_S else None
+    return FailureKind.UNIT_ENDED_EARLY if (event.ts or 0.0) - start.ts <= FAILED_START_S else None
 
 
 def _was_starting(store: Store, failure: UnitFailure) -> bool:
@@ -170,4 +169,4 @@ def _is_explained(store: Store, failure: UnitFailure) -> bool:
     at, last = failure.at, failure.events[-1].ts
     if failure.events[0].kind == "stack.unsupported":
         return is_excerpt(store)  # there, VER309 reports that line
-    return at is not None and bool(_index_explanations(store).between([failure.node], at - BEFORE_S, (last or at) + 5))
+    return at is not None and bool(_index_explanations(store).between([failure.node], at - LEAD_UP_S, (last or at) + 5))

@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import HOST_SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers import daemons
@@ -11,7 +12,6 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonR
 from pcmklog.store import Row, Store, once
 
 FOLLOWS_S = 3.0  # after Pacemaker's end, in which the init system goes on to the next unit
-HOST_SHUTDOWN_S = 60.0  # by which the shutdown of the host precedes that of Pacemaker, at most
 HOST_SHUTDOWN = "system.shutting_down"
 UNITS = r"\b(corosync|sbd)\.service|Corosync Cluster Engine|Shared-storage based fencing"  # sbd is PartOf Corosync
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pcmklog.state.status.commands import PastedCommand, list_pasted_commands
-from pcmklog.state.status.status_facts import AT_ONCE, Stated, list_status_facts
+from pcmklog.state.status.status_facts import STATUS_ROUND_S, Stated, list_status_facts
 from pcmklog.store import Store, once
 from pcmklog.words import listing
 
@@ -115,7 +115,7 @@ def _name_member(fact: Stated) -> str | None:
 def _is_same_time(one: Stated, other: Stated) -> bool:
     if one.taken is None or other.taken is None:
         return one.proof.source == other.proof.source
-    return abs(one.taken - other.taken) <= AT_ONCE
+    return abs(one.taken - other.taken) <= STATUS_ROUND_S
 
 
 def _read_unit_properties(command: PastedCommand) -> Iterator[Mapping[str, str]]:

@@ -20,7 +20,6 @@ RUNNING, NOT_RUNNING = ("started", "unmanaged"), ("stopped", "failed", "blocked"
 ONLINE = ("online", "standby", "maintenance")
 PROMOTED, UNPROMOTED = ("Promoted", "Master"), ("Unpromoted", "Slave")
 PENDING = "-1"  # the op-status of an operation that has no result yet
-SLACK_S = 2.0  # its time has whole seconds, and a result takes a moment to reach the CIB
 
 
 class Instance(NamedTuple):

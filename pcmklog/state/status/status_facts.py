@@ -16,7 +16,7 @@ order by s.ts nulls last, s.id, f.line, f.name, f.node
 """,
 )
 DATED_EVENT = "select 1 as one from event where ts is not null limit 1"
-AT_ONCE = 600.0  # seconds in which somebody asks one node after the other
+STATUS_ROUND_S = 600.0  # in which somebody runs a status command on one node after another
 
 
 class Stated(NamedTuple):
@@ -59,7 +59,7 @@ def are_simultaneous(one: Stated, other: Stated) -> bool:
         return False
     if one.taken is None or other.taken is None:
         return one.taken is other.taken and one.proof.source == other.proof.source
-    return abs(one.taken - other.taken) <= AT_ONCE
+    return abs(one.taken - other.taken) <= STATUS_ROUND_S
 
 
 @once

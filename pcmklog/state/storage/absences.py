@@ -13,7 +13,7 @@ from pcmklog.state.host.collected.outputs import CommandOutput, read_node_output
 from pcmklog.state.host.peers.peer_files import compare_peer_files, read_etc_files
 from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, load_layers, map_present
 from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
-from pcmklog.state.storage.providers import SETTLE_S
+from pcmklog.state.storage.providers import DEVICE_SETTLING_S
 from pcmklog.state.storage.stacks import Stack, split_device
 from pcmklog.store import Store
 
@@ -39,7 +39,9 @@ def list_carriers(store: Store, node: str, stack: Stack, at: float) -> list[Stor
     present = map_present(list_storage_changes(store, node, find_uptime(store, node, at)[0], at))
     own = [change for part, change in present.items() if part in stack.parts and change.layer in FROM_HOST]
     sessions = (change for change in present.values() if change.layer == "session")
-    brought = [login for login in sessions if any(-SETTLE_S <= part.ts - login.ts <= SAME_LOGIN_S for part in own)]
+    brought = [
+        login for login in sessions if any(-DEVICE_SETTLING_S <= part.ts - login.ts <= SAME_LOGIN_S for part in own)
+    ]
     return [*dict.fromkeys((*brought, *(change for change in own if change.layer in NAMED_ALIKE)))]
 
 

@@ -7,12 +7,11 @@ from operator import attrgetter
 from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import MOUNT_S, SYSLOG_START_S
 from pcmklog.model import Event
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.store import Store, once
 
-MOUNT_S = 15.0  # from the start of the agent to the kernel's line
-SAME_BOOT_S = 5.0  # by which the kernel's early lines may be dated before the line that shows the boot
 MOUNT_REQUESTED = "block.mount_requested"
 
 
@@ -58,7 +57,7 @@ def find_uptime(store: Store, node: str, at: float) -> tuple[float, float]:
     """Return the boots of a node before and after a time; infinite where none is logged."""
     boots = [boot.began for boot in list_boot_spans(store, node)]
     last = max((ts for ts in boots if ts <= at), default=-inf)
-    return last - SAME_BOOT_S, min((ts for ts in boots if ts > at), default=inf)
+    return last - SYSLOG_START_S, min((ts for ts in boots if ts > at), default=inf)
 
 
 def select_events(store: Store, node: str, since: float, until: float, *kinds: str) -> list[Event]:

@@ -4,13 +4,14 @@ from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import MONITOR_DELAY_S, ROUNDING_S
 from pcmklog.model import Event
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, map_present, select_events
 from pcmklog.state.storage.listings import list_multipath_maps
-from pcmklog.state.storage.providers import SETTLE_S, SLACK_S, select_provider
+from pcmklog.state.storage.providers import DEVICE_SETTLING_S, select_provider
 from pcmklog.state.storage.stacks import Stack
 from pcmklog.store import Store
 
@@ -18,8 +19,7 @@ FROM_HOST = ("session", "disk", "map", "group")
 """The layers that the host provides, and not the cluster."""
 IO_ERRORS = ("kernel.io_error", "kernel.read_only", "kernel.filesystem_failed", "kernel.filesystem_withdrawn")
 BOOT_S = 900.0  # from a boot to the first starts of resources, at most
-LATE_S = 300.0  # from a failed start to a device that is late, and not missing
-NOTICED_S = 300.0  # from the loss of a device to the failure of what uses it
+LATE_DEVICE_S = 300.0  # from a failed start to a device that is late, and not missing
 SAME_LOGIN_S = 30.0  # from a session to the last layer on it
 
 
@@ -51,7 +51,7 @@ def find_late_arrival(store: Store, node: str, stack: Stack, began: float, faile
     booted, next_boot = find_uptime(store, node, began)
     if began - booted > BOOT_S or not stack.has_disk:
         return None
-    until = min(failed + LATE_S, next_boot - SETTLE_S)
+    until = min(failed + LATE_DEVICE_S, next_boot - DEVICE_SETTLING_S)
     first: dict[tuple[str, str], StorageChange] = {}
     for change in list_storage_changes(store, node, booted, until):
         if change.has_come and change.layer in FROM_HOST:
@@ -60,7 +60,7 @@ def find_late_arrival(store: Store, node: str, stack: Stack, began: float, faile
     own = [change for change in late if (change.layer, change.name) in stack.parts]
     if not late or (not own and (not stack.parts.isdisjoint(first) or _is_on_drbd(stack))):
         return None
-    together = [change for change in late if -SETTLE_S <= (own or late)[0].ts - change.ts <= SAME_LOGIN_S]
+    together = [change for change in late if -DEVICE_SETTLING_S <= (own or late)[0].ts - change.ts <= SAME_LOGIN_S]
     lowest = next((change for change in together if change.layer == "session"), (own or late)[0])
     is_only = not any(change.layer in ("session", "map") and change.ts < began for change in first.values())
     jobs = _list_host_jobs(store, Phase("boot", node, booted, until))
@@ -71,17 +71,19 @@ def find_late_arrival(store: Store, node: str, stack: Stack, began: float, faile
 def find_early_removal(store: Store, node: str, stack: Stack, failed: float) -> Gap | None:
     """Return the iSCSI logout that came before a failure while a stack was in use."""
     booted, next_boot = find_uptime(store, node, failed)
-    changes = list_storage_changes(store, node, booted, min(failed + SETTLE_S, next_boot))
-    gone = [one for one in changes if not one.has_come and one.layer in FROM_HOST and one.ts >= failed - NOTICED_S]
-    sessions = (change for change in gone if change.layer == "session" and change.ts <= failed + SLACK_S)
+    changes = list_storage_changes(store, node, booted, min(failed + DEVICE_SETTLING_S, next_boot))
+    gone = [
+        one for one in changes if not one.has_come and one.layer in FROM_HOST and one.ts >= failed - MONITOR_DELAY_S
+    ]
+    sessions = (change for change in gone if change.layer == "session" and change.ts <= failed + ROUNDING_S)
     logout = next((change for change in sessions if is_in_use(store, node, stack, change.ts)), None)
     if logout is None or not stack.has_disk:
         return None
-    until = min(failed + NOTICED_S, next_boot)
+    until = min(failed + MONITOR_DELAY_S, next_boot)
     devices = stack.list_names("filesystem") | stack.list_names("disk")
-    errors = select_events(store, node, max(booted, logout.ts - NOTICED_S), until, *IO_ERRORS)
+    errors = select_events(store, node, max(booted, logout.ts - MONITOR_DELAY_S), until, *IO_ERRORS)
     error = next((event for event in errors if event.fields.get("device", "").rstrip(",") in devices), None)
-    if error and (error.ts or 0.0) < logout.ts - SETTLE_S:  # it had failed before
+    if error and (error.ts or 0.0) < logout.ts - DEVICE_SETTLING_S:  # it had failed before
         return None
     is_only = not any(layer == "session" for layer, _ in map_present(changes))
     removed = {(change.layer, change.name) for change in gone} & stack.parts
@@ -104,7 +106,7 @@ def find_path_loss(store: Store, node: str, stack: Stack, began: float, failed: 
             lost.pop(event.fields.get("map", ""), None)
     own = [name for name in lost if ("map", name) in stack.parts]
     may_be_own = stack.has_disk and not (stack.list_names("disk") or _is_on_drbd(stack) or _has_map(stack))
-    recent = [name for name, event in lost.items() if may_be_own and (event.ts or 0.0) >= began - NOTICED_S]
+    recent = [name for name, event in lost.items() if may_be_own and (event.ts or 0.0) >= began - MONITOR_DELAY_S]
     if not (name := next(iter(own or recent), "")):
         return None
     event = lost[name]
@@ -116,7 +118,9 @@ def is_in_use(store: Store, node: str, stack: Stack, at: float) -> bool:
     booted, _ = find_uptime(store, node, at)
     runs = [run for run in list_runs(store) if (run.resource, run.node) == (stack.resource, node)]
     last = next((run for run in reversed(runs) if (run.since or -inf) <= at), None)
-    return last is not None and last.first_seen >= booted and at < (last.stopped or (last.until or inf) + NOTICED_S)
+    return (
+        last is not None and last.first_seen >= booted and at < (last.stopped or (last.until or inf) + MONITOR_DELAY_S)
+    )
 
 
 def _trace_io(
@@ -127,7 +131,7 @@ def _trace_io(
         store, node, booted, failed, "block.map_loaded", "block.queueing_limited", "block.queueing_ended"
     )
     own = [event for event in events if event.fields["map"] == name]
-    kinds = {event.kind for event in own if (event.ts or 0.0) >= (loss.ts or 0.0) - SLACK_S}
+    kinds = {event.kind for event in own if (event.ts or 0.0) >= (loss.ts or 0.0) - ROUNDING_S}
     if "block.queueing_ended" in kinds:
         return "failed"
     logged = ["queue_if_no_path" in event.fields["table"] for event in own if "table" in event.fields]

@@ -9,6 +9,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Event, Line
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
@@ -19,7 +20,7 @@ from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.units import identify_unit
 from pcmklog.state.storage import listings
 from pcmklog.state.storage.changes import find_uptime, list_storage_changes, map_present, select_events
-from pcmklog.state.storage.providers import SETTLE_S, SLACK_S, name_provider
+from pcmklog.state.storage.providers import DEVICE_SETTLING_S, name_provider
 from pcmklog.state.storage.stacks import Stack, split_device
 from pcmklog.state.storage.unmounts import UNMOUNT
 from pcmklog.store import Store
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
 IN_KERNEL = ("loop", "swap", "export")
-RECENT_S = 3600.0  # the kernel does not log that a loop device is detached
+LOOP_DEVICE_AGE_S = 3600.0  # the kernel does not log that a loop device is detached
 STUCK_S = 10.0  # for which a process or a unit has to resist its end
 PROCESS = compile_lazily(r"\S+ +(?P<pid>\d+) +\d+ (?:.* \d+:\d\d (?P<command>\S.*))?")  # a row of `ps -f`
 OPEN_VOLUME = compile_lazily(
@@ -104,11 +105,11 @@ def list_stopping_units(store: Store, node: str, began: float, ended: float) -> 
     One `is_current` if it ended just before that.
     """
     booted, next_boot = find_uptime(store, node, began)
-    changes = read_unit_changes(store, node, max(booted, began - RECENT_S), min(ended + SLACK_S, next_boot))
+    changes = read_unit_changes(store, node, max(booted, began - LOOP_DEVICE_AGE_S), min(ended + ROUNDING_S, next_boot))
     managed = {unit for units in map_units(store).values() for unit in units}
     for job in select_jobs(changes, "shutdown"):
         is_foreign = not (job.step.is_base_system or job.step.unit in managed or identify_unit(job.key))
-        has_resisted = job.began <= ended - STUCK_S and job.done >= ended - SETTLE_S
+        has_resisted = job.began <= ended - STUCK_S and job.done >= ended - DEVICE_SETTLING_S
         if job.step.unit and is_foreign and has_resisted and not name_provider(job):
             yield Holder("unit", job.step.unit, job.step.proof, ts=job.began, is_current=job.done < inf)
 
@@ -130,12 +131,12 @@ def _list_loops(store: Store, node: str, stack: Stack, since: float, until: floa
     for name, event in {f"loop{event.fields['number']}": event for event in attached}.items():
         ts = event.ts or 0.0
         mounts = [change for change in list_storage_changes(store, node, ts, until) if change.name == name]
-        units = read_unit_changes(store, node, ts - SETTLE_S, ts + SETTLE_S, with_mounts=True)
+        units = read_unit_changes(store, node, ts - DEVICE_SETTLING_S, ts + DEVICE_SETTLING_S, with_mounts=True)
         is_snap = any("snap-" in unit.unit or ", revision " in unit.description for unit in units)
-        paths = _list_typed_paths(store, node, ("mount", "losetup"), ts - SETTLE_S, ts + SLACK_S)
+        paths = _list_typed_paths(store, node, ("mount", "losetup"), ts - DEVICE_SETTLING_S, ts + ROUNDING_S)
         image = next((path for path in paths if not path.startswith("/dev/")), "")
         if not (is_snap or (mounts and not map_present(mounts)) or (image and not stack.contains(image))):
-            yield Holder("loop", name, event.id, image, ts, is_current=until - ts <= RECENT_S)
+            yield Holder("loop", name, event.id, image, ts, is_current=until - ts <= LOOP_DEVICE_AGE_S)
 
 
 def _list_typed_paths(store: Store, node: str, programs: tuple[str, ...], since: float, until: float) -> list[str]:
@@ -155,7 +156,7 @@ def _list_logged_uses(
         if stack.contains(path) and not (
             serves_nfs(cib) if kind == "export" else path in _list_typed_paths(store, node, ("swapoff",), ts, span[1])
         ):
-            yield Holder(kind, path, event.id, path, ts, is_current=span[1] - ts <= RECENT_S)
+            yield Holder(kind, path, event.id, path, ts, is_current=span[1] - ts <= LOOP_DEVICE_AGE_S)
 
 
 def _list_open_volumes(
@@ -184,7 +185,7 @@ def _list_resisting(store: Store, node: str, stack: Stack, began: float, ended: 
             first.setdefault((row["pid"], event.fields["signal"]), ts)
     for pid, (event, name) in last.items():
         ts = event.ts or 0.0
-        is_blocked = ts - first.get((pid, "KILL"), inf) >= SETTLE_S
+        is_blocked = ts - first.get((pid, "KILL"), inf) >= DEVICE_SETTLING_S
         if ts >= ended - STUCK_S and (is_blocked or ts - first.get((pid, "TERM"), inf) >= STUCK_S):
             kind = "blocked-process" if is_blocked else "slow-process"
             yield Holder(kind, name, event.id, stack.mount_point, ts, is_current=True)

@@ -6,12 +6,13 @@ waits reports a login.  Source: open-iscsi 2.1.11 etc/systemd/iscsi.service.temp
 
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import AGENT_NEEDS, PACEMAKER, get_unit_order
 from pcmklog.state.storage.changes import find_uptime, load_layers, select_events
-from pcmklog.state.storage.gaps import LATE_S
+from pcmklog.state.storage.gaps import LATE_DEVICE_S
 from pcmklog.state.storage.listings import list_multipath_maps
-from pcmklog.state.storage.providers import SLACK_S, name_provider
+from pcmklog.state.storage.providers import name_provider
 from pcmklog.state.storage.stacks import Stack, collect_map_names, list_stacks, split_device
 from pcmklog.store import Store
 
@@ -21,10 +22,10 @@ if TYPE_CHECKING:
 
 def find_unwaiting_unit(store: Store, node: str, login: float) -> str:
     """Return the unit that requested a login and is not known to have waited for it; empty if there is none."""
-    phase = Phase("boot", node, max(find_uptime(store, node, login)[0], login - LATE_S), login + LATE_S)
+    phase = Phase("boot", node, max(find_uptime(store, node, login)[0], login - LATE_DEVICE_S), login + LATE_DEVICE_S)
     for job in read_unit_jobs(store, phase):
-        if job.began - SLACK_S <= login and (unit := name_provider(job)) in load_layers()["session"]["may_not_wait"]:
-            reported = select_events(store, node, job.began, job.done + SLACK_S, "block.session_opened")
+        if job.began - ROUNDING_S <= login and (unit := name_provider(job)) in load_layers()["session"]["may_not_wait"]:
+            reported = select_events(store, node, job.began, job.done + ROUNDING_S, "block.session_opened")
             return "" if reported else unit
     return ""
 

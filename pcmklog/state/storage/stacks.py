@@ -8,6 +8,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import MOUNT_S
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.needs import collect_reachable, map_predecessors
 from pcmklog.state.storage.changes import MOUNT_REQUESTED, find_uptime, list_storage_changes, select_events
@@ -31,7 +32,6 @@ DEVICE_NAMES = (
 )
 """What the name of a device below /dev shows.  A name in /dev/mapper may be that of a map or of a volume."""
 LISTED_LAYERS = {"disk": "disk", "mpath": "map"}
-JOIN_S = 15.0  # from the start of the agent to the lockspace of its file system
 
 
 class Stack(NamedTuple):
@@ -130,7 +130,7 @@ def _list_links(store: Store, node: str, at: float) -> Iterator[tuple[Part, Part
             lower = split_device(f"/dev/{change.device}") or split_device(f"/dev/mapper/{change.device}")
             yield from (((change.layer, change.name), part) for part in lower)
         elif change.layer == "lockspace" and change.has_come and not change.name.startswith("lvm_"):
-            starts = select_events(store, node, change.ts - JOIN_S, change.ts, MOUNT_REQUESTED)
+            starts = select_events(store, node, change.ts - MOUNT_S, change.ts, MOUNT_REQUESTED)
             yield from ((("mount", start.fields["dir"]), ("lockspace", change.name)) for start in starts[-1:])
     for listed in list_multipath_maps(store, node):
         yield ("map", listed.wwid), ("map", listed.name)

@@ -5,9 +5,10 @@ from difflib import get_close_matches
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, Link
+from pcmklog.incidents.causes.questions import Link
 from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import Observed, observe
@@ -75,7 +76,7 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
                 claim = conclude(
                     "AttributeLostInTurn", support, "cause", name=name, how="wiped", value=row.value, peers=peers
                 )
-            typed = read_typed_commands(store, get_time(row) - REACTION_S, get_time(row) + SLACK_S, None)
+            typed = read_typed_commands(store, get_time(row) - COMMAND_EFFECT_S, get_time(row) + ROUNDING_S, None)
             words = ((one, {*WORD.findall(one.subject)}) for one in typed)
             own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]
             commands = (cite_activity(one, "cause", "inferred") for one in own[:1])

@@ -9,18 +9,10 @@ from dataclasses import replace
 from itertools import chain
 from math import inf
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, RECENT_ACTIVITY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change, read_typed_commands
-from pcmklog.incidents.causes.questions import (
-    REACTION_S,
-    SLACK_S,
-    Case,
-    Link,
-    WhoRanUnit,
-    WhoSet,
-    WhoStopped,
-    WhyFound,
-)
+from pcmklog.incidents.causes.questions import Case, Link, WhoRanUnit, WhoSet, WhoStopped, WhyFound
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import conclude
@@ -35,7 +27,6 @@ from pcmklog.state.config.origins import find_next_change, find_origin, narrow_c
 from pcmklog.state.history.change import is_on
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.activities import Activity, read_activities, read_effects
-from pcmklog.state.host.boots.shutdowns import SLACK_S as SHUTDOWN_SLACK_S
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -45,8 +36,7 @@ from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.creation import is_setup
 from pcmklog.state.resources.tables import list_runs
 
-DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
-SESSION_S = 120.0  # from the begin of a command to its effect, where that takes a while
+LONG_COMMAND_S = 120.0  # from the start of a command to its effect, if the command runs for a while
 UPGRADE_S = 600.0  # from the change of a package to the failure of its program
 PROPERTY_SET = "cib-bootstrap-options"  # the tools put it before the name of a property, to make its id
 
@@ -59,9 +49,9 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     change = find_origin(case.store, question.ids, question.seen)
     if not (change and change.by_hand):
         return None
-    is_trigger = question.began is not None and abs(question.began - change.ts) <= REACTION_S
-    stops = (find_shutdown(case.store, row.source, row.began + SLACK_S) for row in case.incident.outages)
-    is_trigger &= not any(run and (run.stopping or 0.0) > change.ts + SLACK_S for run in stops)  # that set it off
+    is_trigger = question.began is not None and abs(question.began - change.ts) <= COMMAND_EFFECT_S
+    stops = (find_shutdown(case.store, row.source, row.began + ROUNDING_S) for row in case.incident.outages)
+    is_trigger &= not any(run and (run.stopping or 0.0) > change.ts + ROUNDING_S for run in stops)  # that set it off
     is_trigger &= not has_started_since(case, change.ts)
     change = narrow_change(change, question.ids)
     claim = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
@@ -102,14 +92,16 @@ def find_named_property(case: Case, question: WhyFound) -> Link | None:
 def find_unit_commands(case: Case, question: WhoRanUnit) -> Link | None:
     """Return what made systemd start or stop a unit outside the cluster, and who enabled it."""
     unit, at = question.unit, question.at
-    activities = [one for one in read_activities(case.store, at - DAY_S, at + SLACK_S) if one.node == question.node]
+    activities = [
+        one for one in read_activities(case.store, at - RECENT_ACTIVITY_S, at + ROUNDING_S) if one.node == question.node
+    ]
     activities.reverse()
     naming = [one for one in activities if unit in {w.removesuffix(".service") for w in WORD.findall(one.subject)}]
-    recent = (one for one in naming if one.ts >= at - REACTION_S)
+    recent = (one for one in naming if one.ts >= at - COMMAND_EFFECT_S)
     direct = (one for one in recent if is_command_of_kind(one.subject, "starts_or_stops_unit"))
     upgrades = (one for one in naming if one.kind == "package" and one.ts >= at - UPGRADE_S)
     boots = case.store.events("system.booted", "kernel.booted", node=question.node)
-    has_booted = any(abs((event.ts or 0.0) - at) <= REACTION_S for event in boots)
+    has_booted = any(abs((event.ts or 0.0) - at) <= COMMAND_EFFECT_S for event in boots)
     reboots = (one for one in activities if one.ts >= at - UPGRADE_S and is_command_of_kind(one.subject, "reboots"))
     claims = []
     stops = _list_own_stops(case, question) if question.has_ended else ()
@@ -126,7 +118,7 @@ def _list_own_stops(case: Case, question: WhoRanUnit) -> Iterator[Activity]:
     names = list_program_names(question.unit)
     for one in read_change_history(case.store).dated:
         is_own = one.kind == "stopped" and one.target in names and is_on(one, question.node)
-        if is_own and question.at - REACTION_S <= one.ts <= question.at + SLACK_S:
+        if is_own and question.at - COMMAND_EFFECT_S <= one.ts <= question.at + ROUNDING_S:
             yield one.activity
 
 
@@ -134,7 +126,7 @@ def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:
     """Return the command that stopped the cluster on a node, and the one that started only Corosync again."""
 
     def find_last(at: float, role: Role, *kinds: str) -> list[AnyClaim]:
-        commands = read_typed_commands(case.store, at - SESSION_S, at + SLACK_S, {question.node})
+        commands = read_typed_commands(case.store, at - LONG_COMMAND_S, at + ROUNDING_S, {question.node})
         return [cite_activity(one, role, "inferred") for one in commands if is_command_of_kind(one.subject, *kinds)][:1]
 
     claims = find_last(question.at, question.role, "stops_cluster", "reboots")
@@ -170,14 +162,14 @@ def _list_node_ends(case: Case, finding: Finding) -> Iterator[tuple[float, float
     is_end_of_node = finding.code in roles["dated_by_last_line"] and finding.variant != "pacemakerd"
     if finding.node and (is_end_of_node or finding.variant == "sysrq"):
         # The finding may be dated by the last line of the cluster's own logs, so the command can be later than that.
-        yield at - REACTION_S, min(at + REACTION_S, finding.until or inf) + SLACK_S, {finding.node}
+        yield at - COMMAND_EFFECT_S, min(at + COMMAND_EFFECT_S, finding.until or inf) + ROUNDING_S, {finding.node}
     elif finding.code in roles["lost_contact"]:
         # If a node stays down, only its peers show its end.  A command after their first alarm is not its cause.
         absences = read_absences(case.store)
-        for lost in (one for one in absences if not one.is_planned and abs(one.noticed - at) <= SESSION_S):
+        for lost in (one for one in absences if not one.is_planned and abs(one.noticed - at) <= LONG_COMMAND_S):
             returns = (one.rejoined for one in absences if one.node == lost.node and one.rejoined)
-            since = max([at - SESSION_S, *(ts for ts in returns if ts <= lost.noticed)])
-            yield since, min(at, case.incident.began or inf) + SLACK_S, {lost.node}
+            since = max([at - LONG_COMMAND_S, *(ts for ts in returns if ts <= lost.noticed)])
+            yield since, min(at, case.incident.began or inf) + ROUNDING_S, {lost.node}
 
 
 def _find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
@@ -189,7 +181,7 @@ def _find_stopped_scope(case: Case, question: WhyFound) -> Link | None:
         return None
     resource = strip_instance(finding.resources[0])
     names = _list_scope_names(case, resource, finding.at)
-    for step in read_unit_changes(case.store, finding.node, shutdown.began - SHUTDOWN_SLACK_S, finding.at + SLACK_S):
+    for step in read_unit_changes(case.store, finding.node, shutdown.began - SAME_MOMENT_S, finding.at + ROUNDING_S):
         words = {posixpath.basename(word) for word in (step.unit.removesuffix(".scope"), *step.description.split())}
         if step.action == "stopping" and step.unit.endswith(".scope") and not names.isdisjoint(words):
             support = cite("inferred", step.proof, step.ts, step.node)

@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.configuration import ANYWHERE, has_configuration, locate_configuration
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, Case, Link, WhyFailed
+from pcmklog.incidents.causes.questions import Case, Link, WhyFailed
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.impact.downtime import is_lasting
@@ -33,7 +34,7 @@ def find_restarted_followers(case: Case, question: WhyFailed) -> Link | None:
     cib = case.load_cib(at) if hit else None
     if cib is None or name not in cib.resources or not has_configuration(cib.resources[name]):
         return None  # what comes after an address or storage needs it
-    transitions = list_transitions(case.store, at - SLACK_S, at + REACTION_S)
+    transitions = list_transitions(case.store, at - ROUNDING_S, at + COMMAND_EFFECT_S)
     recoveries = (one for one in transitions if any((m.action, m.resource) == ("recover", name) for m in one.moves))
     plans = {
         move.resource: move

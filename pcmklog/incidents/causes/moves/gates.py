@@ -107,7 +107,7 @@ def _list_version_changes(store: Store, refusal: Refusal, at: float) -> Iterator
         return
     for product in (one for one in PRODUCTS if one in refusal.gate.packages):
         changes = (find_release_change(store, row.name, at, product) for row in store.table("node"))
-        recent = [one for one in changes if one and one.startup.ts and at - one.startup.ts <= actions.RECENT_S]
+        recent = [one for one in changes if one and one.startup.ts and at - one.startup.ts <= actions.RELEASE_ACTION_S]
         if recent:
             last = max(recent, key=lambda change: change.startup.ts or at)
             yield replace(cite_release_change(last, product), role=role)

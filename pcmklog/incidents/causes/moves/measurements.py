@@ -3,9 +3,10 @@
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.meaning_steps import describe_value, fill_cause, write_step
-from pcmklog.incidents.causes.questions import SLACK_S, Link, WhoSet
+from pcmklog.incidents.causes.questions import Link, WhoSet
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ProgramLogged
@@ -65,7 +66,7 @@ def explain_complaint(store: Store, resource: Resource, nodes: Sequence[str], at
     """Return why an agent could not measure at all, if it said so on each of the nodes shortly before a time."""
     said = []
     for node in nodes:
-        lines = list_agent_complaints(store, resource.id, node, at - MAX_DELAY_S, at + SLACK_S)
+        lines = list_agent_complaints(store, resource.id, node, at - MAX_DELAY_S, at + ROUNDING_S)
         meanings = ((line, read_meaning(resource.software, line.message)) for line in lines)
         if (
             found := next(((line, one) for line, one in meanings if one and one.is_own and one.is_deciding), None)

@@ -6,11 +6,12 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.harms import DEFAULT_TIMEOUT_S, describe_lost_connection
+from pcmklog.incidents.causes.harms import DEFAULT_OPERATION_TIMEOUT_S, describe_lost_connection
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
 from pcmklog.incidents.causes.moves.measurements import explain_complaint, explain_measurement
-from pcmklog.incidents.causes.questions import SLACK_S, Case, Link, Question, WhoSet, WhyFound, WhyValue
+from pcmklog.incidents.causes.questions import Case, Link, Question, WhoSet, WhyFound, WhyValue
 from pcmklog.incidents.causes.suspects.changes import explain_harm
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
@@ -78,7 +79,7 @@ def _has_worked(case: Case, question: Question, reasons: Sequence[Reason]) -> bo
         return False
     for name, node in ((name, one.node or "") for one in reasons for name in one.attributes):
         changes = read_history(case.store, re.escape(name)).list_changes(name, node)
-        earlier = [one for one in changes if get_time(one) <= (question.seen or inf) + SLACK_S][:-1]
+        earlier = [one for one in changes if get_time(one) <= (question.seen or inf) + ROUNDING_S][:-1]
         if earlier and earlier[-1].value and get_time(earlier[-1]) > origin.ts:
             return True
     return False
@@ -88,9 +89,11 @@ def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float
     """Return the changes of the network that came within one monitor before the attribute fell to 0 on these nodes."""
     name = name_measurement(ping)
     monitors = (one for one in ping.operations if one.name == "monitor")
-    rounds = (one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_TIMEOUT_S) for one in monitors)
-    delay_s = max(rounds, default=DEFAULT_TIMEOUT_S)
-    changes = (one for one in read_history(case.store, re.escape(name)).changes if get_time(one) <= until + SLACK_S)
+    rounds = (
+        one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_OPERATION_TIMEOUT_S) for one in monitors
+    )
+    delay_s = max(rounds, default=DEFAULT_OPERATION_TIMEOUT_S)
+    changes = (one for one in read_history(case.store, re.escape(name)).changes if get_time(one) <= until + ROUNDING_S)
     drops = [*{one.node: one.ts for one in changes if one.node in nodes and one.ts and has_fallen(one)}.values()]
     if not drops:
         return None

@@ -13,10 +13,11 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.moves import gates
 from pcmklog.incidents.causes.moves.gates import ABOUT
-from pcmklog.incidents.causes.questions import SLACK_S, Case, Link, WhyFound
+from pcmklog.incidents.causes.questions import Case, Link, WhyFound
 from pcmklog.incidents.causes.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
@@ -27,7 +28,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.releases import builds, compatibility
-from pcmklog.state.releases.actions import RECENT_S
+from pcmklog.state.releases.actions import RELEASE_ACTION_S
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
 from pcmklog.state.releases.gates import Refusal, find_refusal
 from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
@@ -95,7 +96,7 @@ def _judge_releases(case: Case, finding: Finding, symptom: Symptom) -> Link | No
     store = case.store
     refusal = next((one for one in (finding, *case.findings) if one.extra.get("feature_set")), None)
     at = (refusal or finding).at
-    releases = {one: list_releases(store, one, None if at is None else at + SLACK_S) for one in symptom.products}
+    releases = {one: list_releases(store, one, None if at is None else at + ROUNDING_S) for one in symptom.products}
     mismatches = [found for product, stated in releases.items() if (found := compare_releases(product, stated))]
     if apart := next((one for one in mismatches if one.fit == "incompatible"), None):
         return Link((_claim_mismatch(apart, "cause"),), remedies=tuple(_plan_upgrade(store, apart)))
@@ -119,7 +120,7 @@ def _note_release_change(case: Case, question: WhyFound) -> Link | None:
     if finding.operation not in ("probe", "start") or finding.node is None or finding.at is None:
         return None
     change = find_release_change(store, finding.node, finding.at)
-    if change is None or (since := change.startup.ts) is None or finding.at - since > RECENT_S:
+    if change is None or (since := change.startup.ts) is None or finding.at - since > RELEASE_ACTION_S:
         return None
     names = {*map(strip_instance, finding.resources)}
     runs = (run for run in list_runs(store) if run.resource in names and run.node == finding.node)
@@ -164,7 +165,7 @@ def _explain_dropped_schema(case: Case) -> Link | None:
 
 def _has_joined_since(case: Case, finding: Finding) -> bool:
     joins = (one.at for node in case.incident.nodes for one in list_joins(case.store, node))
-    return max(joins, default=-inf) > (finding.until or finding.at or inf) - SLACK_S
+    return max(joins, default=-inf) > (finding.until or finding.at or inf) - ROUNDING_S
 
 
 def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) -> Link:

@@ -4,18 +4,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import Remedy
 from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
-from pcmklog.incidents.causes.questions import (
-    SLACK_S,
-    Case,
-    Link,
-    Question,
-    WhyFound,
-    WhyNoTakeover,
-    WhyPlanned,
-    WhyValue,
-)
+from pcmklog.incidents.causes.questions import Case, Link, Question, WhyFound, WhyNoTakeover, WhyPlanned, WhyValue
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
 from pcmklog.incidents.causes.stated import list_stated
 from pcmklog.incidents.claims.base import cite
@@ -28,7 +20,7 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.hana.attributes import is_database
-from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
+from pcmklog.state.hana.takeover import TAKEOVER_FAILURE_S, list_failures
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.copy_sign import CopySign
@@ -60,7 +52,9 @@ def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
     """Return the copy that was behind when it was promoted, or that was not promoted for that, and ask why it was."""
     own = list_takeovers(case.store) if any(row.role == "promoted" for row in case.incident.outages) else ()
     for outage, ground, sign, _ in (one for one in own if one.outage in case.incident.outages):
-        is_barred = ground == "not promoted" and (outage.ended is None or outage.ended - outage.latest > SAME_FAILURE_S)
+        is_barred = ground == "not promoted" and (
+            outage.ended is None or outage.ended - outage.latest > TAKEOVER_FAILURE_S
+        )
         if sign and (ground == "behind" or (is_barred and _was_known(case.store, outage.resource, sign))):
             why = _ask_why_behind(outage.resource, sign, outage.earliest or outage.began)
             why = _ask_why_stopped(case, outage.resource, sign) if sign.is_stopped else why
@@ -93,7 +87,7 @@ def explain_lag(case: Case, question: WhyFound) -> Link | None:
     if finding.variant not in (lags.VARIANT, NOT_SOK[0]) or finding.at is None:
         return None
     own = (one for one in lags.list_lags(case.store) if one.node == finding.node)
-    if (lag := next((one for one in own if abs(one.since - finding.at) <= lags.DEATH_S), None)) is None:
+    if (lag := next((one for one in own if abs(one.since - finding.at) <= SAME_MOMENT_S), None)) is None:
         return None
     check = index_databases(case.store)[lag.resource].software.replication.get("check")
     values = {"resource": lag.resource, "node": lag.node, "primary": lag.primary}
@@ -113,8 +107,10 @@ def explain_stall(_case: Case, question: WhyFound) -> Link | None:
 def _ask_why_stopped(case: Case, resource: str, end: CopySign) -> Question:
     """Ask about the failure with which an instance ended, or else why the cluster stopped it."""
     own = (one for one in case.by_id.values() if one.node == end.node and one.operation and resource in one.resources)
-    failure = next((one for one in own if abs((one.at or inf) - end.ts) <= SAME_FAILURE_S), None)
-    return WhyFound(failure, is_earlier=True) if failure else WhyPlanned(resource, "stop", end.node, end.ts + SLACK_S)
+    failure = next((one for one in own if abs((one.at or inf) - end.ts) <= TAKEOVER_FAILURE_S), None)
+    return (
+        WhyFound(failure, is_earlier=True) if failure else WhyPlanned(resource, "stop", end.node, end.ts + ROUNDING_S)
+    )
 
 
 def _ask_why_behind(resource: str, sign: CopySign, until: float) -> Question:
@@ -127,7 +123,7 @@ def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
         return None
     pattern = index_databases(case.store)[second.resource].software.replication.get("by_hand", "(?!)")
     history, since = read_change_history(case.store), second.at - PROMOTION_S
-    typed = read_typed_commands(case.store, since, second.at + SLACK_S, None)
+    typed = read_typed_commands(case.store, since, second.at + ROUNDING_S, None)
     if history.has_session(second.node, since, second.at):
         typed += (one.activity for one in reversed(history.undated) if one.node == second.node)
     commands = [
@@ -148,7 +144,7 @@ def _list_rulings(case: Case, lapse: Finding) -> Iterator[Ruling | None]:
         if not any(is_database(case.store, name) for name in finding.resources):
             continue
         if _is_refused(finding, lapse) or _lacks_promotion(case, finding):
-            is_timely = _covers(lapse, finding.at, SAME_FAILURE_S) or (finding.at is None and lapse.until is None)
+            is_timely = _covers(lapse, finding.at, TAKEOVER_FAILURE_S) or (finding.at is None and lapse.until is None)
             is_former_primary = finding.operation == "start" and _is_only_shown(lapse)  # it had that role before
             yield PROVEN if is_timely or is_former_primary else _rule_on_undated(lapse)
         elif finding.operation == "monitor" and finding.node != lapse.node and not logged:
@@ -179,7 +175,7 @@ def _lacks_promotion(case: Case, finding: Finding) -> bool:
 
 def _is_in_incident(case: Case, at: float) -> bool:
     own = (one.at for one in case.findings if one.at is not None and not one.variant.startswith(VARIANTS))
-    return any(abs(at - time) <= SAME_FAILURE_S for time in own)
+    return any(abs(at - time) <= TAKEOVER_FAILURE_S for time in own)
 
 
 def _covers(lapse: Finding, at: float | None, slack_s: float = 0.0) -> bool:

@@ -7,6 +7,7 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S, SAME_RESULT_S
 from pcmklog.incidents.causes import grades
 from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy, name_subject
 from pcmklog.incidents.causes.configuration import (
@@ -46,7 +47,7 @@ from pcmklog.incidents.failures.reasons import (
     list_named_things,
     names_obstacle,
 )
-from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.incidents.failures.tied_lines import is_fatal
 from pcmklog.incidents.impact.stuck_nodes import is_given_up
@@ -84,8 +85,6 @@ PACEMAKER_FILES = "/var/lib/pacemaker/"
 DEMANDED_OWNER = compile_lazily(
     r"\bbe owned (?:and \w+ )?by (?:either )?(?:the )?(?:user \W?|(?=root\b))(?!that|who)([a-z_][\w-]*)"
 )
-SAME_ERROR_S = 5.0  # between what a program prints and what it writes to the system log
-SAME_RUN_S = 1.0  # by which two logs of one run of the scheduler differ; one may have whole seconds
 NOT_JOINED = "not-joined"  # the variant of findings that say that a node stayed out, but not why
 UNPLANNED = ("monitor", "probe")  # operations that no decision of the scheduler explains
 
@@ -188,7 +187,7 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     if subject.finding.severity == "warning" and not subject.is_operation:
         return ()
     dated = [one for one in case.by_id.values() if one.at is not None]
-    near = (one for one in dated if abs((one.at or 0.0) - at) <= LOOK_BACK_S)
+    near = (one for one in dated if abs((one.at or 0.0) - at) <= LEAD_UP_S)
     numbers = {proof for one in (*case.findings, *near) for proof in one.evidence if isinstance(proof, int)}
     quoted = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
@@ -220,11 +219,11 @@ def has_complaint_ended(case: Case, line: LogLine, at: float) -> bool:
     if not line.program.endswith(("schedulerd", "pengine")):
         return False
     events = case.store.events("transition.calculated", node=line.node)
-    runs = [event.ts for event in events if event.ts and line.ts - SAME_RUN_S <= event.ts < at]
-    if len(runs) < 2 or runs[-1] <= line.ts + SAME_RUN_S:
+    runs = [event.ts for event in events if event.ts and line.ts - ROUNDING_S <= event.ts < at]
+    if len(runs) < 2 or runs[-1] <= line.ts + ROUNDING_S:
         return False
     later = read_lines(case.store, line.node, runs[-2], at)
-    return not any(other.ts > line.ts + SAME_RUN_S and other.message == line.message for other in later)
+    return not any(other.ts > line.ts + ROUNDING_S and other.message == line.message for other in later)
 
 
 def _find_fatal_error(case: Case, finding: Finding) -> list[Telling]:
@@ -359,7 +358,7 @@ def _find_name_nearby(case: Case, cause: LogLine, reason: Reason | None) -> dict
     """Return the name that the lines of the same class around a cause give, if they agree."""
     if reason is None or "name" not in reason.fixes:
         return {}
-    lines = read_lines(case.store, cause.node, cause.ts - SAME_ERROR_S, cause.ts + SAME_ERROR_S)
+    lines = read_lines(case.store, cause.node, cause.ts - SAME_RESULT_S, cause.ts + SAME_RESULT_S)
     names = {extract_arguments(one.message).get("name", "") for one in lines if reason.pattern.search(one.message)}
     names.discard("")
     return {"name": names.pop()} if len(names) == 1 else {}

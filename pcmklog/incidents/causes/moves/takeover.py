@@ -9,6 +9,7 @@ from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, LEAD_UP_S, LEFT_DOWN_S
 from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.moves.attributes import (
@@ -27,7 +28,6 @@ from pcmklog.incidents.causes.moves.votes import (
     blame_vote_setting,
 )
 from pcmklog.incidents.causes.questions import (
-    REACTION_S,
     Case,
     Link,
     Question,
@@ -45,7 +45,7 @@ from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import Concluded, NodeUnavailable, conclude
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged
 from pcmklog.incidents.failures.ranking import find_agent_complaint
-from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, is_operation
+from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import REFERENCE
@@ -67,7 +67,6 @@ from pcmklog.state.resources.blocked import (
     BY_DESIGN,
     DISPLACED,
     FAILED,
-    MIN_WAIT_S,
     NODE_GONE,
     UNREQUESTED,
     Blockage,
@@ -90,7 +89,7 @@ OF_ALL_NODES = ("health", "utilization")  # blockers that one step lifts on seve
 MAX_ALIKE = 8
 STRANDED = "stranded"  # the variant of a finding that gives no reason why no node took over
 BARS_NODE = ("fail-count", "hard-error")
-SETTLE_S = 5.0  # after the begin of an outage, by when the node that it left is seen as gone
+NODE_GONE_S = 5.0  # after the start of an outage, by when the node that the service left is seen as gone
 
 
 class Blocker(NamedTuple):
@@ -110,7 +109,7 @@ def _came_with_outage(blocker: Blocker, began: float) -> bool:
     failure = blocker.what.failure if isinstance(blocker.what, Away) else None
     if failure and failure.at < began:  # the node would have been back, however recently it left
         return False
-    return blocker.since is not None and blocker.since >= began - REACTION_S
+    return blocker.since is not None and blocker.since >= began - COMMAND_EFFECT_S
 
 
 def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:
@@ -241,7 +240,7 @@ def _find_barring_failure(case: Case, reason: Reason) -> Finding | None:
         for one in case.by_id.values()
         if is_operation(one) and one.operation in (*BLOCKING, "probe") and one.node == reason.node
         if strip_instance(one.resources[0]) == (reason.subject or reason.resource) and one.at is not None
-        if one.at - LOOK_BACK_S <= reason.at <= (one.until or one.at) + SETTLE_S
+        if one.at - LEAD_UP_S <= reason.at <= (one.until or one.at) + NODE_GONE_S
     )
     return max(own, key=lambda one: one.at or 0.0, default=None)
 
@@ -314,7 +313,7 @@ def _date_reason(store: Store, blockage: Blockage, reason: Reason) -> float | No
 def _was_dormant(store: Store, blockage: Blockage, reason: Reason) -> bool:
     """Return whether a health attribute did nothing until the strategy was changed; then it is no trigger."""
     change = find_origin(store, HEALTH_STRATEGY, blockage.at) if reason.kind == "health" else None
-    return change is not None and abs((blockage.at or inf) - change.ts) <= SETTLE_S
+    return change is not None and abs((blockage.at or inf) - change.ts) <= NODE_GONE_S
 
 
 def _cite_reason(store: Store, blockage: Blockage, reason: Reason, role: Role) -> NoPlace:
@@ -330,7 +329,7 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
     """Yield the change of the node attribute on which a root rests: the trigger, unless another fault came first."""
     if row := find_attribute_change(case.store, blockage):
         is_first = find_blockage(case.store, case.by_id[case.incident.root]) == blockage
-        role: Role = "trigger" if is_first and (blockage.at or 0.0) - get_time(row) <= REACTION_S else "before"
+        role: Role = "trigger" if is_first and (blockage.at or 0.0) - get_time(row) <= COMMAND_EFFECT_S else "before"
         yield cite_assignment(row, role)
 
 
@@ -345,7 +344,7 @@ def _ask_about_value(case: Case, blockage: Blockage, reasons: Sequence[Reason]) 
     if (
         seen
         and reason
-        and (line := find_agent_complaint(store, reason.resource, reason.node, seen - LOOK_BACK_S, seen + LOOK_BACK_S))
+        and (line := find_agent_complaint(store, reason.resource, reason.node, seen - LEAD_UP_S, seen + LEAD_UP_S))
     ):
         support = cite("inferred", line.proof, line.ts, line.node)
         return Link((ProgramLogged(role="clue", program=line.program, quote=line.message, **support),), questions)
@@ -358,7 +357,7 @@ def _explain_closed_nodes(case: Case) -> Iterator[Link]:
         (strip_instance(name), one.at) for one in case.findings if one.operation and one.at for name in one.resources
     }
     for blockage in (one for one in find_blockages(case.store) if one.intent == "failure") if failed else ():
-        since, until = (blockage.at or 0.0) - LOOK_BACK_S, blockage.until or inf
+        since, until = (blockage.at or 0.0) - LEAD_UP_S, blockage.until or inf
         ends = [row.ended or inf for row in case.incident.outages if row.resource in blockage.resources]
         was_back = max(ends, default=inf) < (blockage.at or -inf)  # then another node did take over
         if not was_back and any(name in blockage.resources and since <= (at or 0.0) <= until for name, at in failed):
@@ -421,7 +420,7 @@ def _explain_absent_nodes(case: Case) -> Link:
         is_quorum = source is None
         retired = find_retired_nodes(case.store)
         retired = {name: one for name, one in retired.items() if not one.removal or one.removal.ts <= began}
-        away = list_nodes_away(case.store, began + SETTLE_S, voters=is_quorum)
+        away = list_nodes_away(case.store, began + NODE_GONE_S, voters=is_quorum)
         retired = {name: one for name, one in retired.items() if _was_gone(case, name, away, began)}
         away = [one for one in away if one.node not in retired]
         # A vote whose node was only just fenced went missing with the trigger.
@@ -468,14 +467,14 @@ def _list_own_blockages(case: Case, at: float) -> Iterator[Blockage]:
     """Yield the blockages of the incident's services at a time."""
     own = {row.resource for row in case.incident.outages}
     for blockage in find_blockages(case.store):
-        if own.intersection(blockage.resources) and (blockage.at or at) - LOOK_BACK_S <= at <= (blockage.until or inf):
+        if own.intersection(blockage.resources) and (blockage.at or at) - LEAD_UP_S <= at <= (blockage.until or inf):
             yield blockage
 
 
 def _was_gone(case: Case, node: str, away: Sequence[Away], began: float) -> bool:
     """Return whether a node had left well before a time, or is no member anywhere in the logs."""
     has_left = any(one.node == node for one in read_absences(case.store))
-    return not has_left or any(one.node == node and one.is_lasting and one.since < began - SETTLE_S for one in away)
+    return not has_left or any(one.node == node and one.is_lasting and one.since < began - NODE_GONE_S for one in away)
 
 
 def _list_shortages(case: Case) -> Iterator[tuple[float, str | None]]:
@@ -484,10 +483,12 @@ def _list_shortages(case: Case) -> Iterator[tuple[float, str | None]]:
     losses = [at for at in list_quorum_losses(case.store) if case.incident.covers(at)]
     losses = losses or [one.at for one in case.findings if one.code in load_graph().quorum_losses and one.at]
     fencings = [one.fenced for one in case.incident.absences if one.fenced]
-    losses = [at for at in losses if not any(0 < fenced - at <= REACTION_S for fenced in fencings)]  # a side had quorum
-    yield from ((at, None) for at in losses if any(abs(at - fault) <= SETTLE_S for fault in faults))
+    losses = [
+        at for at in losses if not any(0 < fenced - at <= COMMAND_EFFECT_S for fenced in fencings)
+    ]  # a side had quorum
+    yield from ((at, None) for at in losses if any(abs(at - fault) <= NODE_GONE_S for fault in faults))
     for row in case.incident.outages:
-        if row.cause != "failed" and (row.requested or inf) - (row.fenced or row.noticed or row.began) >= MIN_WAIT_S:
+        if row.cause != "failed" and (row.requested or inf) - (row.fenced or row.noticed or row.began) >= LEFT_DOWN_S:
             yield row.stopped or row.fenced or row.noticed or row.began, row.source
 
 
@@ -495,7 +496,7 @@ def _is_only_blocker(case: Case, at: float) -> bool:
     """Return whether the absence of nodes decided: the CIB of that time says so, or no node was left at all."""
     if blockage := next(_list_own_blockages(case, at), None):
         return any(reason.kind in NODE_GONE for reason in blockage.roots)
-    away = {one.node for one in list_nodes_away(case.store, at + REACTION_S)}
+    away = {one.node for one in list_nodes_away(case.store, at + COMMAND_EFFECT_S)}
     return all(row.name in away for row in case.store.table("node"))
 
 
@@ -507,13 +508,15 @@ def _find_failure(case: Case, away: Away) -> Finding | None:
     near: list[Finding] = []
     if away.failure:
         at = away.failure.at
-        near += (one for one in own if (one.at or 0.0) - SETTLE_S <= at <= (one.until or one.at or 0.0) + SETTLE_S)
+        near += (
+            one for one in own if (one.at or 0.0) - NODE_GONE_S <= at <= (one.until or one.at or 0.0) + NODE_GONE_S
+        )
     elif away.how == "not joined":
         faults = (one for one in own if one.severity != "warning" and not one.resources)
-        near += (one for one in faults if -SETTLE_S <= (one.at or 0.0) - away.since <= LOOK_BACK_S)
+        near += (one for one in faults if -NODE_GONE_S <= (one.at or 0.0) - away.since <= LEAD_UP_S)
     elif away.how == "no pacemaker" and is_left_out_by_boot(case.store, away):
         root = case.by_id[case.incident.root]
-        is_of_boot = 0 <= (root.at or 0.0) - (away.restarted or inf) <= SETTLE_S
+        is_of_boot = 0 <= (root.at or 0.0) - (away.restarted or inf) <= NODE_GONE_S
         near += [root] if root.node == away.node and root.code in load_graph().lasting and is_of_boot else []
     first = (one for one in near if not any(cause in near for cause in list_ancestors(one, case.by_id)))
     return min(first, key=is_seldom_root, default=None)

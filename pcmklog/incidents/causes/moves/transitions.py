@@ -9,10 +9,11 @@ from dataclasses import astuple, replace
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COMMAND_EFFECT_S, JOIN_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned
+from pcmklog.incidents.causes.questions import Case, Link, WhyPlanned
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import (
@@ -35,7 +36,6 @@ from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store
 
 LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure
-JOIN_S = 120.0  # from the start of a controller to the first plan for its node
 LEAVING = ("stop", "demote", "migrate_to")  # operations on the node that a resource leaves
 STEPS = Query(
     requires="transition.aborted | transition.ended",
@@ -87,16 +87,19 @@ def _find_plan(store: Store, operation: WhyPlanned) -> Plan | None:
     """Return where the cluster decided on an operation.  A plan that was interrupted is continued by the next one."""
     at = operation.at
     sent = find_beginning(store, operation.resource, operation.operation, operation.node, at) or at
-    known = list_transitions(store, sent - LONGEST_CHAIN_S, min(sent + SLACK_S, at + _slack(at)))
+    known = list_transitions(store, sent - LONGEST_CHAIN_S, min(sent + ROUNDING_S, at + _slack(at)))
     place = max((n for n, one in enumerate(known) if _plans(one, operation)), default=None)
     if place is None:
         return None
     scheduler = known[place].scheduler
-    steps = store.rows(STEPS, scheduler, sent - LONGEST_CHAIN_S, sent + SLACK_S)
-    if _was_carried_out(known[place], steps, sent - 2 * SLACK_S) or known[-1].ts - known[place].ts > REACTION_S:
+    steps = store.rows(STEPS, scheduler, sent - LONGEST_CHAIN_S, sent + ROUNDING_S)
+    if (
+        _was_carried_out(known[place], steps, sent - 2 * ROUNDING_S)
+        or known[-1].ts - known[place].ts > COMMAND_EFFECT_S
+    ):
         return None  # the plan for this operation is not in the log
     while place and (before := known[place - 1]).scheduler == scheduler and _plans(before, operation):
-        if _was_carried_out(before, steps, known[place].ts + SLACK_S):
+        if _was_carried_out(before, steps, known[place].ts + ROUNDING_S):
             break
         place -= 1
     first = known[place]
@@ -110,16 +113,18 @@ def _find_plan(store: Store, operation: WhyPlanned) -> Plan | None:
 def _find_last_quiet(before: Transition | None, first: Transition, steps: Sequence[Row]) -> float:
     """Return since when something can have led to a transition: the scheduler had answered all that came earlier."""
     if before is None:
-        return first.ts - REACTION_S
-    if _was_carried_out(before, steps, first.ts - SLACK_S - _slack(first.ts)):
-        return max(before.ts + _slack(before.ts), first.ts - REACTION_S)
-    is_interrupted = any(row.number == before.number and row.result and row.ts >= first.ts - SLACK_S for row in steps)
-    return before.ts if is_interrupted else max(before.ts, first.ts - REACTION_S)
+        return first.ts - COMMAND_EFFECT_S
+    if _was_carried_out(before, steps, first.ts - ROUNDING_S - _slack(first.ts)):
+        return max(before.ts + _slack(before.ts), first.ts - COMMAND_EFFECT_S)
+    is_interrupted = any(
+        row.number == before.number and row.result and row.ts >= first.ts - ROUNDING_S for row in steps
+    )
+    return before.ts if is_interrupted else max(before.ts, first.ts - COMMAND_EFFECT_S)
 
 
 def _slack(ts: float) -> float:
     """Return how much later a line may be stamped than one that followed it."""
-    return SLACK_S if ts.is_integer() else 0.01
+    return ROUNDING_S if ts.is_integer() else 0.01
 
 
 def _plans(transition: Transition, operation: WhyPlanned) -> bool:
@@ -131,7 +136,7 @@ def _plans(transition: Transition, operation: WhyPlanned) -> bool:
 
 def _was_carried_out(transition: Transition, steps: Iterable[Row], until: float) -> bool:
     """Return whether a transition ran to its end without a failure, before a time."""
-    own = [row for row in steps if row.number == transition.number and transition.ts - SLACK_S <= row.ts <= until]
+    own = [row for row in steps if row.number == transition.number and transition.ts - ROUNDING_S <= row.ts <= until]
     is_complete = any(row.result == "Complete" and row.incomplete == "0" for row in own)
     return is_complete and not any(row.reason == "Event failed" for row in own)
 
@@ -142,8 +147,8 @@ def _find_change(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     if plan.aborts and not aborts:
         return
     versions = {found[1] for row in aborts if (found := VERSION.search(row.text))}
-    until = plan.transition.ts + SLACK_S
-    recent = [one for one in read_changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
+    until = plan.transition.ts + ROUNDING_S
+    recent = [one for one in read_changes(store) if one.by_hand and plan.since - ROUNDING_S <= one.ts <= until]
     for change in reversed(recent):
         if change.version.rpartition(".")[0] in versions:
             yield cite_change(store, change, "trigger", "logged")
@@ -155,7 +160,7 @@ def _find_shutdown(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the shutdown of a node that the resource had to leave, as the command for it where there is one."""
     transition = plan.transition
     for node in sorted(transition.stops & plan.nodes):
-        commands = read_typed_commands(store, transition.ts - JOIN_S, transition.ts + SLACK_S, {node})
+        commands = read_typed_commands(store, transition.ts - JOIN_S, transition.ts + ROUNDING_S, {node})
         stops = (one for one in commands if is_command_of_kind(one.subject, "stops_cluster", "reboots"))
         yield from (cite_activity(one, "trigger", "inferred") for one in stops)
         yield ShutdownRequested(role="trigger", **cite("logged", transition.event, transition.ts, node))
@@ -197,7 +202,7 @@ def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
     for fallen in filter(has_fallen, changes):
         name, node, at = fallen.name, fallen.node, get_time(fallen)
         is_named = any(f"{name}=0" in row.text for row in plan.aborts)
-        if is_named and node in plan.nodes and 0 <= plan.transition.ts - at <= REACTION_S:
+        if is_named and node in plan.nodes and 0 <= plan.transition.ts - at <= COMMAND_EFFECT_S:
             change = cite_assignment(fallen, "trigger", "logged")
             lines = map(unwrap, read_lines(store, node, at - AGENT_S, at + AGENT_S))
             said = next((line for line in lines if AGENT.fullmatch(line.program) and line.level == "warning"), None)

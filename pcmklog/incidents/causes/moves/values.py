@@ -33,8 +33,8 @@ from pcmklog.state.resources.tables import list_runs
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-RETRY_S = 15.0  # after a flip, in which a service tries again and says why it cannot
-SILENCE_S = 120.0  # for which a replication may wait for a silent peer
+RECONNECT_S = 15.0  # after a flip, in which a service tries again and says why it cannot
+REPLICATION_TIMEOUT_S = 120.0  # for which a replication may wait for a silent peer
 SUDO_RULES = "/etc/sudoers"
 WORDED = 100  # points, more than any other line has
 MAX_NODES = 3
@@ -70,7 +70,7 @@ def _explain_timeout(case: Case, question: WhyValue, resource: Resource) -> Link
     primary = next((run.node for run in runs if run.covers(question.at) and run.node != question.node), None)
     own = [one for one in index_signs(case.store).get(resource.id, ()) if one.node in (primary, question.node)]
     followed = (one.ts for one in own if one.shows in FOLLOWING and one.ts < question.at)
-    since, until = max([question.at - SILENCE_S, *followed]), min(question.at + RETRY_S, question.until)
+    since, until = max([question.at - REPLICATION_TIMEOUT_S, *followed]), min(question.at + RECONNECT_S, question.until)
     timeouts = {one.node: one for one in reversed(own) if one.shows == "timeout" and since < one.ts <= until}
     if primary is None or not timeouts:
         return None
@@ -86,7 +86,7 @@ def _explain_timeout(case: Case, question: WhyValue, resource: Resource) -> Link
 
 def _describe_failure(case: Case, question: WhyValue, node: str) -> Failure | None:
     """Return the flip as a failed monitor on a node, with only those lines that give a reason."""
-    at = min(question.at + RETRY_S, question.until)
+    at = min(question.at + RECONNECT_S, question.until)
     monitor = Finding(node, "", at=at, severity="error", resources=(question.resource,), operation="monitor")
     if (subject := describe_subject(case.store, monitor)) is None:
         return None
@@ -102,7 +102,7 @@ def _describe_failure(case: Case, question: WhyValue, node: str) -> Failure | No
 def _find_worded_line(case: Case, subject: Subject, at: float) -> list[Telling]:
     """Return the nearest line whose cause the service's file words; at a flip, one that is only likely counts too."""
     own = ((line, read_meaning(subject.software, line.message)) for line in list_own_lines(case.store, subject))
-    worded = (line for line, meaning in own if meaning and meaning.is_own and line.ts >= at - RETRY_S)
+    worded = (line for line, meaning in own if meaning and meaning.is_own and line.ts >= at - RECONNECT_S)
     line = min(worded, key=lambda one: abs(one.ts - at), default=None)
     return [Telling(line, WORDED - round(abs(line.ts - at)), is_cause=True, has_reason=True)] if line else []
 
@@ -118,7 +118,9 @@ def _quote_reason(failure: Failure) -> Link:
 
 def _blame_network(case: Case, resource: Resource, nodes: Sequence[str], at: float) -> Iterator[Link]:
     if port := find_port(resource):
-        harm = describe_lost_connection("the replication", nodes, (at - SILENCE_S, at), Need("traffic", f"tcp/{port}"))
+        harm = describe_lost_connection(
+            "the replication", nodes, (at - REPLICATION_TIMEOUT_S, at), Need("traffic", f"tcp/{port}")
+        )
         yield from explain_harm(case, replace(harm, is_between_nodes=True))
 
 

@@ -4,10 +4,11 @@ from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from math import inf
 
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.moves.vote_remedies import advise_pair, advise_removal, advise_setting
-from pcmklog.incidents.causes.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
+from pcmklog.incidents.causes.questions import Case, Link, WhoStopped, WhyNoTakeover
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, WaitsForAll, conclude
@@ -30,7 +31,7 @@ QDEVICE = "corosync-qdevice"
 COROSYNC_UNIT = ("corosync.service", "Corosync Cluster Engine")
 CONNECT_FAILED = "qdevice.connect_failed"
 DEVICE_SIGNS = ("quorum.device_registered", "quorum.device_awaited", CONNECT_FAILED)
-MIN_DOWN_S = 10.0  # a client that was away for less may only have been restarting
+CLIENT_RESTART_S = 10.0  # a client that was away for less may only have been restarting
 
 
 def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -122,11 +123,11 @@ def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | N
     if any(one.kind.startswith("qdevice.") or one.fields.get("unit", "").startswith(QDEVICE) for one in cited):
         return None  # the incident is about the device already
     for node, states in sorted(group_intervals(store, "quorum").items()):
-        if node in gone or not any(row.value == "no" and abs(row.since - at) <= REACTION_S for row in states):
+        if node in gone or not any(row.value == "no" and abs(row.since - at) <= COMMAND_EFFECT_S for row in states):
             continue
         changes = read_unit_changes(store, node, -inf, inf)
         run = find_last_run(store, node, MESSAGING, at)
-        if run and run.began and not any(one.ts >= run.began - MIN_DOWN_S for one in changes):
+        if run and run.began and not any(one.ts >= run.began - CLIENT_RESTART_S for one in changes):
             changes = []  # what systemd logged is of an earlier run
         signs = [one for one in store.events(*DEVICE_SIGNS, node=node) if one.ts is not None and one.ts <= at]
         if claim := explain_missing_vote([one for one in changes if one.ts <= at], signs, at):
@@ -148,11 +149,17 @@ def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], 
     last = own or next(starts, None)
     if signs and (last is None or (signs[-1].ts or 0.0) > last.ts):
         sign, ages = signs[-1], [at - (one.ts or 0.0) for one in signs if one.kind == CONNECT_FAILED]
-        is_older = any(REACTION_S < age <= 3 * REACTION_S for age in ages)  # else one fault may have cut off both
-        is_failing = sign.kind == CONNECT_FAILED and ages[-1] <= REACTION_S and is_older
+        is_older = any(
+            COMMAND_EFFECT_S < age <= 3 * COMMAND_EFFECT_S for age in ages
+        )  # else one fault may have cut off both
+        is_failing = sign.kind == CONNECT_FAILED and ages[-1] <= COMMAND_EFFECT_S and is_older
         support = cite("inferred", sign.id, sign.ts, sign.node)
         return conclude("DeviceVoteMissing", support, "cause", why="no server") if is_failing else None
-    if last is None or last.ts > at - MIN_DOWN_S or (own and own.action not in ("stopped", "deactivated", "failed")):
+    if (
+        last is None
+        or last.ts > at - CLIENT_RESTART_S
+        or (own and own.action not in ("stopped", "deactivated", "failed"))
+    ):
         return None
     support = cite("inferred", last.proof, last.ts, last.node)
     return conclude("DeviceVoteMissing", support, "cause", why="stopped" if own else "not started")

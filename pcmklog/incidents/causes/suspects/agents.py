@@ -5,9 +5,10 @@ from dataclasses import replace
 from itertools import pairwise
 from math import inf
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, Case
+from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
@@ -32,7 +33,9 @@ def list_wrong_results(failure: Failure) -> Iterator[Suspect]:
     is_gone, has_reason = any(GONE in text for text in said), any(map(classify_reason, said))
     if _is_shipped(resource.agent) and not is_gone:
         return
-    rows = select_operations(failure.store, RESULTS, failure.name, failure.node, at - REACTION_S, at + REACTION_S)
+    rows = select_operations(
+        failure.store, RESULTS, failure.name, failure.node, at - COMMAND_EFFECT_S, at + COMMAND_EFFECT_S
+    )
     wrong = None if has_reason and failure.operation == "stop" else select_needless_failure(rows, is_gone=is_gone)
     wrong = wrong or _find_failed_probe(failure.case, rows, at)
     if row := wrong or (select_early_start(rows) if not said and failure.operation == "monitor" else None):
@@ -64,11 +67,11 @@ def select_early_start(results: Sequence[ResourceOperation]) -> ResourceOperatio
 
 def _find_failed_probe(case: Case, results: Sequence[ResourceOperation], at: float) -> ResourceOperation | None:
     """Return the probe that failed at a time, when the resource ran on one other node only."""
-    probes = (row for row in results if row.task == "probe" and _is_plain_error(row) and abs(row.ts - at) <= SLACK_S)
+    probes = (row for row in results if row.task == "probe" and _is_plain_error(row) and abs(row.ts - at) <= ROUNDING_S)
     if (probe := next(probes, None)) is None:
         return None
     runs = (run for run in list_runs(case.store) if run.resource == probe.resource)
-    nodes = {run.node for run in runs if (run.since or -inf) < at - SLACK_S < (run.until or inf)}
+    nodes = {run.node for run in runs if (run.since or -inf) < at - ROUNDING_S < (run.until or inf)}
     return probe if len(nodes) == 1 and probe.node not in nodes else None
 
 

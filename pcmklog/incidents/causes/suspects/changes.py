@@ -6,13 +6,14 @@ from functools import partial
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.grades import is_symptom
 from pcmklog.incidents.causes.harms import describe_link_loss, list_harms
 from pcmklog.incidents.causes.judge import NEAR_S, Verdict, judge_changes
-from pcmklog.incidents.causes.questions import REACTION_S, Case, Link, WhyFailed
+from pcmklog.incidents.causes.questions import Case, Link, WhyFailed
 from pcmklog.incidents.causes.reach import Hit
 from pcmklog.incidents.causes.refutation import is_refuted
 from pcmklog.incidents.claims import AnyClaim
@@ -22,7 +23,6 @@ from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.subjects import describe_subject, find_stems
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
@@ -108,7 +108,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     yield replace(state, role=best.role, grounds=(*_list_grounds(harm, best),), repair=repair)
     role: Role = "cause" if best.role == "cause" else "before"
     if change.value and change.value.operation in ("", "monitor"):  # a new value of these acts at once
-        role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
+        role = "trigger" if harm.at - change.ts <= COMMAND_EFFECT_S and best.role == "cause" else "before"
     acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
     yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
     yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()

@@ -5,9 +5,10 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S, WhoSet
+from pcmklog.incidents.causes.questions import WhoSet
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.changes import blame_changes
 from pcmklog.incidents.causes.timeouts import Timeout, advise_timeout, find_timeout
@@ -74,14 +75,14 @@ def _list_change_times(failure: Failure, misfit: Misfit) -> list[float]:
 
 def _find_begin(failure: Failure, misfit: Misfit) -> float:
     """Return since when the resource has had a misfit; minus infinity if no change is logged."""
-    return max((ts for ts in _list_change_times(failure, misfit) if ts <= failure.at + SLACK_S), default=-inf)
+    return max((ts for ts in _list_change_times(failure, misfit) if ts <= failure.at + ROUNDING_S), default=-inf)
 
 
 def _is_untried(failure: Failure, misfit: Misfit) -> bool:
     """Return whether the resource had a misfit when it failed, and had never started with it."""
     saved = find_input(failure.store, failure.at)
     since, until = (saved.ts or 0.0, failure.at) if saved else (failure.at, inf)
-    if any(since + SLACK_S < ts < until for ts in _list_change_times(failure, misfit)):
+    if any(since + ROUNDING_S < ts < until for ts in _list_change_times(failure, misfit)):
         return False  # the CIB is not that of the failure
     begin = _find_begin(failure, misfit)
     starts = failure.list_starts(None)
@@ -202,7 +203,7 @@ def _find_role(failure: Failure, resource: Resource) -> str:
     if not resource.is_promotable:
         return ""
     runs = (run for run in list_runs(failure.store) if (run.resource, run.node) == (failure.name, failure.node))
-    at = failure.at - SLACK_S
+    at = failure.at - ROUNDING_S
     is_promoted = any(run.role == PROMOTED and (run.since or -inf) <= at <= (run.until or inf) for run in runs)
     return PROMOTED if is_promoted else UNPROMOTED
 

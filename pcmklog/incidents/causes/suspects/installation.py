@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
 
 NO_FILE = "No such file or directory"  # alone or behind the agent's name, it is the executor's word on the agent
-SAME_ATTEMPT_S = 60.0  # in which the cluster tries one node after the other
+NODE_ROUND_S = 60.0  # in which the cluster tries one node after the other
 UNIT_SUFFIXES = (".service", ".socket", ".mount", ".timer", ".path", ".target")
 
 
@@ -87,7 +87,7 @@ def _list_other_nodes_lacking(failure: Failure, missing: Missing) -> set[str]:
         other.node
         for other in find_failures(failure.store)
         if other.node != failure.node and strip_instance(other.rsc) == failure.name
-        if other.ts is not None and abs(other.ts - at) <= SAME_ATTEMPT_S
+        if other.ts is not None and abs(other.ts - at) <= NODE_ROUND_S
         if name_missing(None, other.reason, is_not_installed=True) == missing
     }
 

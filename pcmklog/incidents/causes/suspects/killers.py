@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
@@ -14,7 +15,6 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.words import clock
 
 ENTRY = "daemon-killer"
-NOTICED_S = 2.0  # between a kill and the parent's line on it
 WITNESSES = ("kernel", "systemd", "sudo", "audit", "auditd", "audispd")  # they report the kills of others
 
 
@@ -26,7 +26,7 @@ def list_killers(failure: Failure) -> Iterator[Suspect]:
     ends = (one for one in failure.events if one.kind == "child.signalled" and one.node == failure.node)
     kills = {str(one.fields["pid"]): one.ts for one in ends if one.ts and "pid" in one.fields}
     kills = kills or ({str(finding.pid): failure.at} if finding.pid else {})
-    lines = read_lines(failure.store, failure.node, failure.at - NOTICED_S, failure.at + NOTICED_S)
+    lines = read_lines(failure.store, failure.node, failure.at - SAME_MOMENT_S, failure.at + SAME_MOMENT_S)
     if line := select_admission(lines, kills):
         values = {"name": line.program, "daemon": finding.daemon, "node": failure.node or "the node"}
         quoted = (*values.items(), ("time", clock(line.ts)), ("line", line.message))
@@ -38,7 +38,7 @@ def select_admission(lines: Sequence[LogLine], kills: Mapping[str, float]) -> Lo
     """Return the line in which a program says that it ended a pid; `kills` has the time of each pid's end."""
     for line in lines:
         if line.program and line.program not in WITNESSES and load_vocabulary("killing").search(line.message):
-            pids = [pid for pid, at in kills.items() if abs(line.ts - at) <= NOTICED_S]
+            pids = [pid for pid, at in kills.items() if abs(line.ts - at) <= SAME_MOMENT_S]
             if pids and is_foreign(line) and names_any(line.message, pids):
                 return line
     return None

@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from math import inf
 
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.causes.catalogue import explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.causes.citations import cite_update
 from pcmklog.incidents.causes.failure import Failure
@@ -28,7 +29,6 @@ from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
-from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.model import Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks
@@ -66,7 +66,9 @@ class OpenCase:
     def harm(self) -> Harm:
         """The failure of a resource or a daemon; else that of the cluster, whose successes are its startups."""
         at, moments = self.at or inf, self.leads.focus.moments if self.leads else ()
-        began = min((moment.began - FOLLOWED_S for moment in moments if abs(moment.at - at) <= AFTER_S), default=at)
+        began = min(
+            (moment.began - FOLLOWED_S for moment in moments if abs(moment.at - at) <= OUTPUT_DELAY_S), default=at
+        )
         if self.failure and self.failure.name:
             return replace(self.failure.outline, alive=min(began, self.failure.last_good_monitor or inf))
         rows = (row for row in self.case.store.table("sequence") if (row.kind, row.outcome) == ("startup", "complete"))

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from operator import attrgetter
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import Remedy, Wording, get_entry
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.grades import is_dated_by_edit
@@ -15,12 +16,12 @@ from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.wording.planned_work import advise_on_misstep, describe_misstep, describe_step, name_work
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine.causes import is_fault
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, Work, WorkStep
+from pcmklog.state.procedures.model import STEP_REACTION_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
 from pcmklog.store import Store
 
 MISSTEP_WORDINGS: tuple[Wording, ...] = ("fact", "so", "brief")
-WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
+DEVIATION_TO_FAILURE_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
 
 
 def blame_misstep(case: Case) -> Link | None:
@@ -43,7 +44,10 @@ def blame_misstep(case: Case) -> Link | None:
 def _outranks(work: Work, misstep: Misstep, fault: Finding) -> bool:
     """Return whether later work explains a fault better: it brings that code, and only a file shows the misstep."""
     is_unlogged = isinstance(misstep.proof, Line) and misstep.trigger is None
-    is_nearer = fault.at is not None and misstep.at + SETTLING_S < work.began <= fault.at <= work.ended + WITHIN_S
+    is_nearer = (
+        fault.at is not None
+        and misstep.at + STEP_REACTION_S < work.began <= fault.at <= work.ended + DEVIATION_TO_FAILURE_S
+    )
     return is_unlogged and is_nearer and fault.code in work.procedure.normal
 
 
@@ -68,8 +72,8 @@ def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None
     The work `ended`, and the incident of the fault `began`, at the given times.
     """
     entry, at = get_entry(misstep.kind), fault.at or began
-    latest = max(misstep.at, ended) + (WITHIN_S if entry.within_s is None else entry.within_s)
-    is_in_time = misstep.is_open if at is None else misstep.at - SLACK_S <= at <= latest
+    latest = max(misstep.at, ended) + (DEVIATION_TO_FAILURE_S if entry.within_s is None else entry.within_s)
+    is_in_time = misstep.is_open if at is None else misstep.at - SAME_MOMENT_S <= at <= latest
     is_own = not misstep.about or not {fault.node, *fault.nodes, *fault.resources}.isdisjoint(misstep.about)
     return is_in_time and is_own and fault.code.startswith(tuple(entry.leads_to))
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import LEFT_DOWN_S, NOTABLE_WAIT_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.questions import Case, WhoSet
 from pcmklog.incidents.causes.rulings import NOTED, PROVEN, Suspect
@@ -15,14 +16,14 @@ from pcmklog.model import Line
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.placement.history import find_input, load_placement
-from pcmklog.state.resources.blocked import MIN_WAIT_S, SLACK_S, find_blockage
+from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.store import Row
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
     from pcmklog.state.placement.explain import Reason
 
-IN_MAINTENANCE, MIN_UNSEEN_S = "ended-in-maintenance", 15.0
+IN_MAINTENANCE = "ended-in-maintenance"
 MAX_OUTAGES, MAX_HOLDS = 4, 2
 
 
@@ -32,16 +33,16 @@ def list_holds(case: Case) -> Iterable[Suspect]:
     failed = {name for one in case.findings if one.operation for name in one.resources}
     rows = [row for row in case.incident.outages if row.cause == "failed" or row.resource in failed]
     rows = [row for row in rows if row.resource not in reported and not row.is_removed]
-    waited = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_WAIT_S]
+    waited = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= LEFT_DOWN_S]
     found = {ids: suspect for row in waited[:MAX_OUTAGES] for ids, suspect in _explain_outage(case, row)}
     return [*found.values()][:MAX_HOLDS] or [*_list_past_maintenance(case, rows)][:1]
 
 
 def _list_past_maintenance(case: Case, outages: Iterable[Row]) -> Iterator[Suspect]:
     """Yield the maintenance mode in which a service ended, and whose end let the cluster recover it."""
-    for row in (row for row in outages if row.ended and row.ended - row.began >= MIN_UNSEEN_S):
+    for row in (row for row in outages if row.ended and row.ended - row.began >= NOTABLE_WAIT_S):
         mode = find_maintenance(case.store, row.began)
-        if mode and mode == find_maintenance(case.store, row.began + MIN_UNSEEN_S) != find_maintenance(
+        if mode and mode == find_maintenance(case.store, row.began + NOTABLE_WAIT_S) != find_maintenance(
             case.store, row.ended
         ):
             support = cite("inferred", mode.proof, mode.ts)
@@ -72,7 +73,9 @@ def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], 
 
     store, failed = case.store, outage.noticed or outage.latest
     used = find_input(store, None if outage.ended is None else (failed + outage.ended) / 2)
-    placement = load_placement(store, used.source) if used and (used.ts or inf) >= outage.began - SLACK_S else None
+    placement = (
+        load_placement(store, used.source) if used and (used.ts or inf) >= outage.began - SAME_MOMENT_S else None
+    )
     if used is None or placement is None or outage.resource not in placement.resources:
         return
     for reason in holds.list_holds(placement, outage.resource):

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BASELINE_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.timeouts import (
-    EARLY_S,
+    TIMEOUT_SHORTFALL_S,
     Timeout,
     advise_timeout,
     find_configured_timeout,
@@ -37,7 +37,6 @@ PASSING = compile_lazily(r"\d+:\d\d(?::\d\d)?[\d.]*|\d[\d.]* ?(?:m?s|sec\w*|min\
 """What changes from line to line without any work: times, durations and process ids."""
 ANNOUNCED_WAIT = compile_lazily(r"(?i)\bwait(?:ing)?(?: for| up to| at most)* (\d{1,6}) ?(?:s|secs?|seconds)\b")
 NUMBER = compile_lazily(r"\d+")
-USUAL_S = 600.0  # before an operation, in which a running service shows its ordinary work
 
 
 def select_progress(
@@ -79,13 +78,13 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     timeout = find_timeout(case, failure) if failure else None
     if failure is None or failure.ts is None or timeout is None:
         return
-    began = failure.ts - timeout.seconds - SLACK_S
+    began = failure.ts - timeout.seconds - ROUNDING_S
     was_running = failure.task != "start"  # before a start there may be another that got as far
-    usual = map(unwrap, read_lines(case.store, failure.node, began - USUAL_S, began)) if was_running else ()
+    usual = map(unwrap, read_lines(case.store, failure.node, began - BASELINE_S, began)) if was_running else ()
     lines = list_own_lines(case.store, subject)
     steps = select_progress(lines, began, failure.ts, usual)
     if not steps:
-        own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - SLACK_S]
+        own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - ROUNDING_S]
         if failure.task == "stop" and (wait := find_longer_wait(own, began, failure.ts)):
             announced = max(map(int, ANNOUNCED_WAIT.findall(wait.message)))
             remedy = _advise_longer(failed, failure, timeout, "stop-waits-longer", 2 * announced)
@@ -110,7 +109,7 @@ def _advise_longer(
 ) -> Remedy:
     """Return the step that raises a timeout to some seconds or by a factor, unless it has been raised since."""
     present = find_configured_timeout(failed.case, failure)
-    if present and present.seconds > timeout.seconds + EARLY_S:
+    if present and present.seconds > timeout.seconds + TIMEOUT_SHORTFALL_S:
         return make_remedy("raised-timeout", failed.finding)
     defined = list_configured(failed.case, failure, None)
     wanted = Timeout(seconds or timeout.seconds * FACTOR, defined[0].id if len(defined) == 1 else "")

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BOOT_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import quote_act, read_typed_commands
 from pcmklog.incidents.causes.failure import Failure
@@ -26,7 +27,6 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.config_files import list_nodes, read_files
-from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.collected.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.commands.runtime_changes import (

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OPERATION_S, REBOOT_S
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.causes.failure import Failure
@@ -35,8 +36,6 @@ if TYPE_CHECKING:
 
 ACTIVE_TWICE = "resource.active_twice"
 SWITCHED_OFF = "switched-off"  # the variant of findings that say that fencing is disabled although there is a device
-REBOOT_S = 600.0  # from the command to the boot
-STOP_S = 120.0  # from the probe to the end of the second copy
 NOT_AT_BOOT = compile_lazily(r"[ ,]noauto\b")
 Starter = dict[str, Any]
 """An entry of `starters.toml`."""
@@ -107,7 +106,7 @@ def _list_boot_settings(case: Case, copy: SecondCopy, starter: Starter, thing: s
     if state and state.is_enabled:
         yield "", state.proof
     unit = name_mount(thing) if thing.startswith("/") else f"{thing}.service"
-    changes = read_unit_changes(case.store, copy.node, copy.since, copy.ts + STOP_S, with_mounts=True)
+    changes = read_unit_changes(case.store, copy.node, copy.since, copy.ts + OPERATION_S, with_mounts=True)
     booted = min(copy.ts, copy.boot.ended) if copy.boot else copy.ts
     yield from (
         ("", one.proof) for one in changes if one.action == "started" and one.name in (unit, thing) and one.ts <= booted

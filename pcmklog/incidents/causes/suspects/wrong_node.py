@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
@@ -20,7 +21,6 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.rules.checks.fence_devices import Device
 
-SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 ACTION_S = 15.0  # that a device takes to switch, where no result is logged or it comes late
 WANTED_S = 120.0  # before its fall, in which a request to fence a node explains that
 OUTLIVED_S = (10.0, 120.0)  # after its fencing, in which a line of the target without a boot shows that it ran on
@@ -78,13 +78,13 @@ def _list_coincidences(case: Case) -> Iterator[tuple[FencingRow, NodeLoss, float
         asked = (coalesce(row.wanted, row.tried, row.ended) for row in rows if row.target == loss.node)
         gone = (one for one in read_absences(case.store) if one.node == loss.node)
         missed = (one.left if one.is_planned else one.lost for one in gone if coalesce(one.rejoined, inf) > fell)
-        is_wanted = any(at and fell - WANTED_S <= at <= fell + SLACK_S for at in asked)
+        is_wanted = any(at and fell - WANTED_S <= at <= fell + SAME_MOMENT_S for at in asked)
         if is_wanted or any(at and at <= fell for at in missed):
             continue
         for row in own:
             began = row.tried or 0.0
             ended = min(row.ended or inf if row.is_done else inf, began + ACTION_S)
-            if row.target != loss.node and began - SLACK_S <= fell <= ended + SLACK_S:
+            if row.target != loss.node and began - SAME_MOMENT_S <= fell <= ended + SAME_MOMENT_S:
                 yield row, loss, fell
 
 

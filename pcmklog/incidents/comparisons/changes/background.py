@@ -7,13 +7,14 @@ around the symptoms.
 from collections.abc import Collection, Iterable, Iterator
 from math import inf
 
+from pcmklog.common.windows import OUTPUT_DELAY_S, RECENT_CHANGE_S
 from pcmklog.incidents.comparisons.busy_times import find_occasion
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, describe_job, list_cluster_words
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.changes.subsystems import list_subsystems
 from pcmklog.incidents.comparisons.changes.value import Act, RankedChange
 from pcmklog.incidents.comparisons.changes.weights import HARMLESS, MINOR, UNKNOWN_EFFECT, USUAL
-from pcmklog.incidents.comparisons.focus import AFTER_S, Focus
+from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import UnitsChanged
 from pcmklog.incidents.comparisons.objects import NamedObject, list_objects
 from pcmklog.state.config.changes import read_changes
@@ -25,8 +26,7 @@ from pcmklog.state.host.changes.gather import read_host_changes, read_sessions
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.store import Store
 
-LOOK_BACK_S = 900.0  # for jobs, units, logins and the hypervisor
-BEFORE_S = 60.0  # before a symptom, in which a job has to run or a unit to fail
+JOB_TO_SYMPTOM_S = 60.0  # before a symptom, in which a job has to run or a unit to fail
 UNENDED_JOB_S = 240.0  # for which a job counts as running if its end is not logged
 SAME_STEP_S = 3.0  # within which units share an entry
 MANY_EDITS = 4  # of one change of the CIB, which then sets services up and names nearly everything
@@ -36,7 +36,7 @@ MAX_COMMANDS = 8  # that are quoted of failed units
 def list_background(store: Store, focus: Focus, relations: Relations, known: Collection[Candidate]) -> list[Candidate]:
     """Return further changes up to the end of a focus.  They include all changes of the CIB, whether `known` or not."""
     stopped = {(one.change.node, one.change.act) for one in known}
-    steps = read_unit_changes(store, None, focus.onset - LOOK_BACK_S, focus.until)
+    steps = read_unit_changes(store, None, focus.onset - RECENT_CHANGE_S, focus.until)
     further_steps = (step for step in steps if not _is_known_stop(step, stopped))
     found = [
         *_list_cib_changes(store),
@@ -77,13 +77,13 @@ def _list_cluster_commands(store: Store) -> Iterator[Candidate]:
 
 def _list_host_events(store: Store, focus: Focus) -> Iterator[Candidate]:
     """Yield the logins, the denials and the actions of the hypervisor.  A login counts more while it is open."""
-    since = focus.onset - LOOK_BACK_S
+    since = focus.onset - RECENT_CHANGE_S
     listed = {change.proof for change in read_host_changes(store)}
     for session in read_sessions(store, since, focus.until):
         listed.add(session.proof)
         if session.ts is None or (session.until or session.ts) < since:
             continue
-        is_open = session.ts <= focus.onset <= (session.until or session.ts + LOOK_BACK_S) + BEFORE_S
+        is_open = session.ts <= focus.onset <= (session.until or session.ts + RECENT_CHANGE_S) + JOB_TO_SYMPTOM_S
         act = (f"login {session.user} {session.origin}",)
         change = RankedChange(at=session.ts, node=session.node, act=act, proof=session.proof)
         yield Candidate(change, session, (), MINOR if is_open else HARMLESS)
@@ -100,9 +100,12 @@ def _list_host_events(store: Store, focus: Focus) -> Iterator[Candidate]:
 def _list_jobs(store: Store, focus: Focus) -> Iterator[Candidate]:
     """Yield the jobs of all nodes that ran at a symptom or in the minute before."""
     runs: dict[tuple[str, str], JobRun] = {}
-    for run in read_job_runs(store, focus.onset - LOOK_BACK_S, focus.last_symptom):
+    for run in read_job_runs(store, focus.onset - RECENT_CHANGE_S, focus.last_symptom):
         ended = run.ended or run.began + UNENDED_JOB_S
-        if any(run.began - AFTER_S <= moment.at and moment.began <= ended + BEFORE_S for moment in focus.moments):
+        if any(
+            run.began - OUTPUT_DELAY_S <= moment.at and moment.began <= ended + JOB_TO_SYMPTOM_S
+            for moment in focus.moments
+        ):
             key = run.node, run.name
             if run.began <= focus.onset or key not in runs:
                 runs[key] = run
@@ -114,7 +117,7 @@ def _describe_units(
 ) -> Candidate:
     """Return what happened to some units.  A mere effect of the incident has no objects, so it gets no link."""
     if units.action == "failed":
-        is_just_before = 0 < focus.moments[0].began - first.ts <= BEFORE_S
+        is_just_before = 0 < focus.moments[0].began - first.ts <= JOB_TO_SYMPTOM_S
         is_effect = not is_just_before or bool(relations.find(" ".join(units.names)))
     else:
         is_effect = _is_orderly(store, focus, first)
@@ -140,7 +143,7 @@ def _make_unit_candidate(first: UnitChange, units: UnitsChanged) -> Candidate:
 def _is_orderly(store: Store, focus: Focus, step: UnitChange) -> bool:
     """Return whether a unit stopped with its node or resource, and not just before an operation failed there."""
     failed = (subject for subject in focus.subjects if subject.finding.node == step.node)
-    is_in_failure = any(subject.began - SAME_STEP_S <= step.ts < subject.until - AFTER_S for subject in failed)
+    is_in_failure = any(subject.began - SAME_STEP_S <= step.ts < subject.until - OUTPUT_DELAY_S for subject in failed)
     return bool(find_occasion(store, step.node, step.ts)) and not is_in_failure
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import RECENT_ACTIVITY_S, RECENT_CHANGE_S
 from pcmklog.database.once import once
 from pcmklog.incidents.comparisons.busy_times import find_occasion
 from pcmklog.incidents.comparisons.changes.subsystems import is_listed_as, list_subsystems
@@ -42,9 +43,8 @@ from pcmklog.store import Store
 from pcmklog.words import natural
 
 PACKAGE_RUN_S = 900.0  # from a package manager's command to the change of a package
-SAME_ACT_S = 10.0  # from a command to its effect on a file or unit
-RECENT_S = 86400.0  # in which jobs and units are read
-MAX_RUNS, JUST_BEFORE_S = 2, 900.0  # of a unit or job that counts as new workload
+COMMAND_TO_FILE_S = 10.0  # from a command to its effect on a file or unit
+MAX_RUNS = 2  # of a unit or job that counts as new workload
 WORKLOAD = NamedObject("subsystem", "the workload")
 CLUSTER_TOOL = compile_lazily(r"^(?:pcs|crm|crm_\w+|cibadmin) ")
 PACKAGE_MANAGER = compile_lazily(r"(?:^|[\s/])(?:apt|apt-get|aptitude|dpkg|dnf|yum|zypper|rpm|unattended-upgrades?)\s")
@@ -120,7 +120,9 @@ def _get_time(candidate: Candidate) -> float:
 def _follows_from(effect: Candidate, dated: Sequence[Candidate]) -> bool:
     """Return whether a logged change that mentions a file or unit came just before the change of that file or unit."""
     at, name = _get_time(effect), effect.objects[0].name
-    near = dated[bisect_right(dated, at - SAME_ACT_S, key=_get_time) : bisect_right(dated, at + 2, key=_get_time)]
+    near = dated[
+        bisect_right(dated, at - COMMAND_TO_FILE_S, key=_get_time) : bisect_right(dated, at + 2, key=_get_time)
+    ]
     return any(one.change.node == effect.change.node and name in {own.name for own in one.objects} for one in near)
 
 
@@ -139,7 +141,7 @@ def _list_lasting(store: Store) -> list[Candidate]:
 
 def _repeats_package_log(command: Candidate, logged: Collection[tuple[str | None, str, float]]) -> bool:
     """Return whether the package log has all that a command did, although with a slightly earlier time."""
-    period = (_get_time(command) - SAME_ACT_S) // PACKAGE_RUN_S, _get_time(command) // PACKAGE_RUN_S
+    period = (_get_time(command) - COMMAND_TO_FILE_S) // PACKAGE_RUN_S, _get_time(command) // PACKAGE_RUN_S
     return bool(command.effects) and all(
         KIND_BY_EFFECT.get(effect.kind) == "package"
         and any((effect.node, effect.target, one) in logged for one in period)
@@ -173,7 +175,7 @@ def _list_packages(activities: Sequence[Activity]) -> tuple[list[Candidate], set
     for activity in activities:
         recent = [one for one in runs.get(activity.node, ()) if activity.ts - one.ts <= PACKAGE_RUN_S]
         if activity.kind == "command" and PACKAGE_MANAGER.search(activity.subject):
-            runs[activity.node] = [*(one for one in recent if activity.ts - one.ts <= SAME_ACT_S), activity]
+            runs[activity.node] = [*(one for one in recent if activity.ts - one.ts <= COMMAND_TO_FILE_S), activity]
         elif activity.kind == "package":
             replaced.update(one.proof for one in recent)
             packages.append(_describe_package(activity))
@@ -291,7 +293,7 @@ def _list_files(store: Store, until: float) -> Iterator[Candidate]:
 
 def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
     """Yield the last start and stop of each unit, unless it was part of a boot, a shutdown or a cluster operation."""
-    steps = [step for step in read_unit_changes(store, node, until - RECENT_S, until) if step.action in VERBS]
+    steps = [step for step in read_unit_changes(store, node, until - RECENT_ACTIVITY_S, until) if step.action in VERBS]
     runs = Counter((step.name, step.action) for step in steps)
     for step in {(step.name, VERBS[step.action]): step for step in steps}.values():
         name, verb = step.name.removesuffix(".service"), VERBS[step.action]
@@ -315,8 +317,8 @@ def _is_orderly(store: Store, step: UnitChange) -> bool:
 
 def _list_jobs(store: Store, node: str, until: float) -> Iterator[Candidate]:
     """Yield the last run of each scheduled job."""
-    runs = Counter(run.name for run in read_job_runs(store, until - RECENT_S, until) if run.node == node)
-    for run in list_last_runs(store, node, until - RECENT_S, until):
+    runs = Counter(run.name for run in read_job_runs(store, until - RECENT_ACTIVITY_S, until) if run.node == node)
+    for run in list_last_runs(store, node, until - RECENT_ACTIVITY_S, until):
         if run.kind != "oneshot" and run.began <= until:
             job = describe_job(store, run)
             yield job._replace(objects=(*job.objects, *_list_workload(runs[run.name], until - run.began)))
@@ -335,4 +337,4 @@ def _list_specific(text: str) -> list[NamedObject]:
 
 
 def _list_workload(runs: int, age_s: float) -> list[NamedObject]:
-    return [WORKLOAD] if runs <= MAX_RUNS and age_s <= JUST_BEFORE_S else []
+    return [WORKLOAD] if runs <= MAX_RUNS and age_s <= RECENT_CHANGE_S else []

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import RECENT_CHANGE_S, ROUNDING_S
 from pcmklog.incidents.comparisons.changes import errors, needs, surroundings
-from pcmklog.incidents.comparisons.changes.background import LOOK_BACK_S
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, list_candidates
 from pcmklog.incidents.comparisons.changes.differences import link_differences
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope
@@ -21,8 +21,6 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
-
-SLACK_S = 1.0  # by which a change may be logged after the failure that it caused
 
 
 class Criteria(NamedTuple):
@@ -40,7 +38,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     if not focus.failures:
         return _make_criteria_for_time(store, focus)
     failed, nodes = focus.failures[0], [one.node for one in focus.failures]
-    candidates = list_candidates(store, nodes, failed.at + SLACK_S)
+    candidates = list_candidates(store, nodes, failed.at + ROUNDING_S)
     saved = find_input(store, failed.at) or find_input(store)
     cib = load_cib(store, saved.source) if saved else None
 
@@ -68,7 +66,7 @@ def _make_criteria_for_time(store: Store, focus: Focus) -> Criteria:
     """Return the criteria where nothing is known to have failed: a change counts on any node, the latest most."""
     nodes = [row.name for row in store.table("node")]
     at = focus.onset if focus.findings else focus.last_symptom
-    bounds = dict.fromkeys(nodes or [""], focus.since - LOOK_BACK_S)
+    bounds = dict.fromkeys(nodes or [""], focus.since - RECENT_CHANGE_S)
     # A finding may go back to an old change, whereas a time range is about its own changes.
     cleared = frozenset() if focus.findings else frozenset(bounds)
     scope = Scope(at=at, bounds=bounds, cleared=cleared, history=read_change_history(store))

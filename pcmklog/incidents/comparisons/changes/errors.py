@@ -5,6 +5,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LONGEST_SEARCH_S
 from pcmklog.incidents.comparisons.changes.value import LoggedError
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason
@@ -16,7 +17,6 @@ from pcmklog.store import Store
 
 MAX_ERRORS = 40  # different ones, of each failed operation or daemon
 MIN_REPEATS, MAX_EARLIER = 3, 4
-LOOK_BACK_S = 7 * 86400.0  # for an error that led to an exhausted resource
 CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync (?:cfgtool|quorumtool|cmapctl)", "stonith")
 MAX_OUTPUT_LINES = 40  # a command that could not run prints little
 LOADER_ERROR = compile_lazily(
@@ -60,7 +60,7 @@ def list_earlier_errors(store: Store, errors: Sequence[LogLine]) -> list[LoggedE
     is_in_each_line = first.program not in first.file  # a service's own log need not repeat its name
     having = re.compile(re.escape(first.program.encode())) if is_in_each_line else None
     repeats: dict[str, list[LogLine]] = {}
-    for line in read_lines(store, first.node, first.ts - LOOK_BACK_S, first.ts, having=having):
+    for line in read_lines(store, first.node, first.ts - LONGEST_SEARCH_S, first.ts, having=having):
         if line.program == first.program and _is_error(line) and not is_exhaustion(line.message):
             repeats.setdefault(shape_line(line), []).append(line)
     frequent = sorted((lines for lines in repeats.values() if len(lines) >= MIN_REPEATS), key=len, reverse=True)

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from math import inf, log2
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.comparisons.changes.candidates import WORKLOAD, Candidate
 from pcmklog.incidents.comparisons.changes.subsystems import is_narrow
 from pcmklog.incidents.comparisons.changes.value import Link, LinkKind, RankedChange, Strength
@@ -26,7 +27,6 @@ FOR_AGREEMENT = 0.7  # the share with which the weaker of a shared object and a 
 OF_OTHER_CLASS = 0.55  # the share of a change that seldom causes this class of error
 UNLINKED, FOR_WHOLE_NODE = 1.2, 1.3  # the points of an unlinked change; their factor if it can affect any program
 LEAST_STRONG = 6.0
-RESOLUTION_S = 1.0  # of the time of a failure; a strong link decides the order within that second
 FOR_FURTHER_LINK = 0.2  # the share with which the best link of each other kind counts
 PER_SHARER = 0.15  # by which an object counts less for each doubling of the changes that share it
 LEAST_LINK = 3.0
@@ -194,7 +194,7 @@ def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> Rated |
 
 def _select_timely(repeats: Sequence[Candidate], scope: Scope) -> Sequence[Candidate]:
     """Return the occurrences of a change up to the failure, or all if it was only made afterwards."""
-    return [one for one in repeats if (one.change.at or -inf) <= scope.at + RESOLUTION_S] or repeats
+    return [one for one in repeats if (one.change.at or -inf) <= scope.at + ROUNDING_S] or repeats
 
 
 def _weigh_scope(candidate: Candidate, matches: Sequence[Match], scope: Scope) -> float:
@@ -239,7 +239,7 @@ def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker
         replace(change, shared=best.shared, link=link),
         candidate,
         is_convincing=is_convincing,
-        is_late=is_late and not (is_convincing and -age < RESOLUTION_S),
+        is_late=is_late and not (is_convincing and -age < ROUNDING_S),
     )
 
 

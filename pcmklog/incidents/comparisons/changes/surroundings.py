@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import MONITOR_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.changes.value import Failed, Link
 from pcmklog.incidents.comparisons.objects import NamedObject, is_general, list_directories, list_objects
 from pcmklog.state.host.boots.dependencies import list_stop_dependencies
@@ -15,8 +16,7 @@ from pcmklog.store import Store
 MAX_FILES, MAX_LINES = 30, 200  # of the files in each round, and of the lines in each file
 VALUE_KINDS = ("path", "address", "subnet", "host", "port", "interface", "user", "unit")
 UNIT_DIRECTORY = "/etc/systemd/system"
-OPERATION_S = 30.0  # before its failure, in which an agent switches to the account of its service
-TOGETHER_S, MONITOR_S = 1.0, 300.0  # between two steps of one systemd transaction; from a stop to its detection
+USER_SWITCH_S = 30.0  # before its failure, in which an agent switches to the account of its service
 SWITCHES_USER = compile_lazily(r"\(to ([\w.-]+)\) root on none|pam_unix\(runuser[\w-]*:\w+\): .*\buser ([\w.-]+)")
 MAY_SWITCH_USER = compile_lazily(rb"\(to |runuser")
 
@@ -55,14 +55,14 @@ def _link_lines(files: dict[str, list[FileLine]]) -> Iterator[Link]:
 
 def link_accounts(store: Store, failed: Failed) -> Iterator[Link]:
     """Yield the accounts to which root switched without a terminal during a failed operation, as agents do."""
-    for line in read_lines(store, failed.node, failed.at - OPERATION_S, failed.at + 1, having=MAY_SWITCH_USER):
+    for line in read_lines(store, failed.node, failed.at - USER_SWITCH_S, failed.at + 1, having=MAY_SWITCH_USER):
         if (match := SWITCHES_USER.search(line.message)) and not is_general(name := match[1] or match[2]):
             yield Link("account", NamedObject("user", name))
 
 
 def link_companions(store: Store, failed: Failed, units: Collection[str]) -> Iterator[Link]:
     """Yield the units that systemd stopped together with a failed one, as it does when one requires the other."""
-    steps = read_unit_changes(store, failed.node, failed.at - MONITOR_S, failed.at + TOGETHER_S)
+    steps = read_unit_changes(store, failed.node, failed.at - MONITOR_DELAY_S, failed.at + ROUNDING_S)
     stops = [(step.name.removesuffix(".service"), step) for step in steps if step.action in ("stopping", "stopped")]
     own = [step for name, step in stops if name in units]
     first = next((step for step in reversed(own) if step.action == "stopping"), own[-1] if own else None)

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import CLOCK_NOISE_S
 from pcmklog.ingest.time.sync.sync_points import SyncPoint, SyncPoints
 from pcmklog.store import Row, Store
 
@@ -29,10 +30,7 @@ MAX_ROUND_TRIP_S = 1.0  # what is sent to and fro within that time is one sync p
 NARROW_S = 0.05  # so close the bounds of a sync point have to be
 PART_OF = {(True, False): 0.75, (False, True): 0.25, (True, True): 0.5, (False, False): 0.5}
 """Whether the higher and the lower bound is that of a message alone -> where between them the clocks agree."""
-MIN_VIOLATION_S, MAX_VIOLATION_S = (
-    0.05,
-    2.0,
-)  # seconds by which an effect is before its cause, so that the clock is to blame
+MAX_VIOLATION_S = 2.0  # seconds by which an effect is before its cause, so that the clock is to blame
 MAX_DRIFT_S = 0.02  # a clock may drift by so much within the sync point
 
 
@@ -156,7 +154,7 @@ def find_violated_bounds(
             continue
         most = b.got - b.sent
         over = at(b.effect_node, b.effect) - at(b.cause_node, b.cause) - most
-        if max(MIN_VIOLATION_S, *(wrong.get(node, 0.0) for node in pair)) < over <= MAX_VIOLATION_S:
+        if max(CLOCK_NOISE_S, *(wrong.get(node, 0.0) for node in pair)) < over <= MAX_VIOLATION_S:
             result[pair].append(SyncPoint(b.got, most, b.effect, b.cause, 0.0, "bound"))
             result[pair[::-1]].append(SyncPoint(b.sent, -most, b.cause, b.effect, 0.0, "bound"))
     return result

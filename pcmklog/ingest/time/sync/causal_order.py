@@ -10,11 +10,11 @@ from collections.abc import Mapping, Sequence
 from itertools import product
 from math import inf
 
+from pcmklog.common.windows import MICROSECOND_S
 from pcmklog.ingest.time.sync.causal_bounds import CausalBound
 from pcmklog.store import Row, Store
 
-NEAR_S = 2.0  # an effect that seems to be so long before its cause has another one
-TICK_S = 1e-6  # an effect is at least so much later than its cause
+MAX_INVERSION_S = 2.0  # an effect that seems to be so long before its cause has another one
 ROUNDS = 16  # of causes and effects in turn within one second
 TIMESTAMPS = "select id, ts from event where id in (select unnest(?::bigint[])) and ts is not null"
 BESIDE = """
@@ -68,11 +68,13 @@ def _read_timestamps(store: Store, events: Sequence[int]) -> EventTimes:
 def select_unambiguous(bounds: Sequence[CausalBound], timestamps: Mapping[int, float]) -> list[CausalBound]:
     """Return the bounds whose lines surely belong together: no others could, or those are far away."""
     near = [
-        b for b in bounds if {b.cause, b.effect} <= timestamps.keys() and _measure_inversion(b, timestamps) >= -NEAR_S
+        b
+        for b in bounds
+        if {b.cause, b.effect} <= timestamps.keys() and _measure_inversion(b, timestamps) >= -MAX_INVERSION_S
     ]
     others: dict[tuple[int, bool, str], int] = defaultdict(int)
     for bound in near:
-        if not bound.certain and _measure_inversion(bound, timestamps) <= NEAR_S:
+        if not bound.certain and _measure_inversion(bound, timestamps) <= MAX_INVERSION_S:
             others[bound.cause, True, bound.effect_node] += 1
             others[bound.effect, False, bound.cause_node] += 1
     return [
@@ -132,7 +134,7 @@ def compute_line_times(
         changed = False
         for edge in edges:
             at, cause = now[edge.effect], now[edge.cause]
-            late = cause + TICK_S
+            late = cause + MICROSECOND_S
             if (at, edge.effect) > (cause, edge.cause) or late >= begin[edge.effect] + edge.late:
                 continue
             changed = True

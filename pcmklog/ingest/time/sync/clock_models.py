@@ -14,19 +14,17 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.windows import BOOT_TO_CLUSTER_S, MICROSECOND_S, ROUNDING_S
 from pcmklog.ingest.identity.routine import read_skipped_times
 from pcmklog.ingest.time.sync.sync_points import MAX_DRIFT_RATE, SyncPoint, count_distinct_times, group_by_time
 from pcmklog.store import Row, Store
 
 MIN_STEP_S = 2.0  # seconds; less may be a line that was written late
 MIN_SILENT_STEP_S = 5.0
-MIN_FALL_S = 1.0  # seconds; lines of several processes in one file may change places within milliseconds
-TICK_S = 1e-6
 MIN_TIMES = 3  # sync points that make a line
 MAX_OUTLIER_SHARE = 0.25  # part of the sync points that may lie beside it
 STARTS = ("corosync.started", "kernel.booted", "system.booted")
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
-BOOT_S = 600.0  # from the first line of a boot to the start of Corosync, at most
 EVENTS = """
 select id, source, line, logged, kind, role from event where node = ? and logged is not null order by source, line
 """
@@ -186,7 +184,7 @@ def _find_step(rows: list[Row], a: SyncPoint, b: SyncPoint, skipped: np.ndarray)
         return None
     before = [row for row in between if row.logged < first.logged]
     last_event = before[-1].id if before else a.event
-    return ClockStep(first.id, last_event, first.logged, a.ahead, b.ahead, {}, first.logged - TICK_S)
+    return ClockStep(first.id, last_event, first.logged, a.ahead, b.ahead, {}, first.logged - MICROSECOND_S)
 
 
 def _find_boot(rows: list[Row], start: Row, jump: float) -> Row:
@@ -194,7 +192,7 @@ def _find_boot(rows: list[Row], start: Row, jump: float) -> Row:
     first = start
     for before, row in reversed([*pairwise(rows[: rows.index(start) + 1])]):
         ran_before = row.role in ("messaging", "controller") and start.logged - row.logged > MIN_STEP_S
-        if ran_before or row.kind == "syslog.stopped" or start.logged - row.logged > BOOT_S:
+        if ran_before or row.kind == "syslog.stopped" or start.logged - row.logged > BOOT_TO_CLUSTER_S:
             break
         if row.kind in BOOTS and row.logged - before.logged > max(jump, 0.0):
             first = row
@@ -224,7 +222,7 @@ def _find_falls(rows: list[Row], begin: float, end: float, jump: float) -> dict[
     latest: dict[int, float] = {}
     for row in rows:
         before = latest.get(row.source)
-        if before is not None and before - row.logged >= MIN_FALL_S and begin - 1 <= before <= end + 1:
+        if before is not None and before - row.logged >= ROUNDING_S and begin - 1 <= before <= end + 1:
             found.setdefault(row.source, row.line)
         latest[row.source] = row.logged if before is None or row.source in found else max(before, row.logged)
     return found

@@ -8,13 +8,13 @@ from collections import defaultdict
 from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ZONE_STEP_S
 from pcmklog.ingest.identity.clusters import LISTED, SHOWN
 from pcmklog.ingest.identity.host_keys import get_host_keys
-from pcmklog.ingest.time.sync.sync_points import BESIDE_S, NEAR_S, SyncPoint, SyncPoints
+from pcmklog.ingest.time.sync.sync_points import CONFIRMING_POINTS_S, MAX_ANCHOR_DISTANCE_S, SyncPoint, SyncPoints
 from pcmklog.store import Store
 from pcmklog.words import NOBODY
 
-ZONE_STEP_S = 900.0
 MAX_UNPROVED_OFFSET_S = 86400.0  # between two nodes of which nothing says whether they belong together
 NAMED = """
 select distinct e.node, coalesce(a.node, n.name) as name
@@ -45,11 +45,14 @@ def _is_beyond_chance(points: list[SyncPoint]) -> bool:
     """Return whether the clocks agree at one point but for their zones, or two distant ones give one offset."""
     if any(abs(point.ahead) < MAX_UNPROVED_OFFSET_S and _is_zone(point.ahead) for point in points):
         return True
-    return any(b.logged - a.logged > BESIDE_S and abs(b.ahead - a.ahead) <= NEAR_S for a, b in pairwise(points))
+    return any(
+        b.logged - a.logged > CONFIRMING_POINTS_S and abs(b.ahead - a.ahead) <= MAX_ANCHOR_DISTANCE_S
+        for a, b in pairwise(points)
+    )
 
 
 def _is_zone(seconds: float) -> bool:
-    return abs(seconds - round(seconds / ZONE_STEP_S) * ZONE_STEP_S) <= BESIDE_S
+    return abs(seconds - round(seconds / ZONE_STEP_S) * ZONE_STEP_S) <= CONFIRMING_POINTS_S
 
 
 def _collect_known_names(store: Store) -> dict[str, set[str]]:

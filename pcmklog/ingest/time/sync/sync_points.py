@@ -20,6 +20,7 @@ from statistics import median
 from typing import NamedTuple
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import CLOCK_NOISE_S, ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.store import Query, Row, Store
 
@@ -79,15 +80,13 @@ HALF_SECOND_S = 0.5  # what a timestamp of whole seconds leaves open, either way
 MIN_AGREEING = 3  # sync points that have to agree
 MIN_AGREEING_BESIDE_RINGS = 1
 MIN_AGREEING_SHARE = 0.6  # of all that two nodes have in common
-CLOSE_S = 0.05
-CLOSE_WHOLE_S = 1.0
-NEAR_S = 1.5  # from what whole seconds tell
+MAX_ANCHOR_DISTANCE_S = 1.5  # between a sync point and the offset that timestamps of whole seconds show
 PROVED_ERROR_S, MESSAGE_ERROR_S = (
     0.005,
     0.02,
 )  # how far sync points are off: rings and answers, and what was said alone (measured)
-AT_ONCE_S = 1.0  # sync points of two nodes so close together are off for the same reason, and count once
-BESIDE_S = 5.0  # two that were said so close together bear each other out
+CORRELATED_POINTS_S = 1.0  # sync points of two nodes so close together are off for the same reason, and count once
+CONFIRMING_POINTS_S = 5.0  # two sync points that are this close together confirm each other
 
 
 class SyncPoint(NamedTuple):
@@ -113,8 +112,8 @@ def find_sync_points(store: Store, trips: SyncPoints) -> SyncPoints:
         points = [*proved.get(pair, ()), *trips.get(pair, ())]
         heard = messages.get(pair, [])
         if not points:
-            whole = _select_agreeing(heard, CLOSE_WHOLE_S)
-            points = _select_agreeing([point for point in heard if not point.error], CLOSE_S) or whole
+            whole = _select_agreeing(heard, ROUNDING_S)
+            points = _select_agreeing([point for point in heard if not point.error], CLOCK_NOISE_S) or whole
         elif heard:
             points = [*points, *_select_confirmed([p for p in heard if not p.error], points)]
         if points:
@@ -129,7 +128,9 @@ def select_for_offset(points: list[SyncPoint]) -> list[SyncPoint]:
         return sharp
     rings = [point for point in points if point.proof == "ring"]
     heard = [point for point in points if not point.error]
-    return _select_agreeing(heard, CLOSE_S, MIN_AGREEING_BESIDE_RINGS if rings else MIN_AGREEING) or rings or points
+    return (
+        _select_agreeing(heard, CLOCK_NOISE_S, MIN_AGREEING_BESIDE_RINGS if rings else MIN_AGREEING) or rings or points
+    )
 
 
 def select_precise(points: list[SyncPoint]) -> list[SyncPoint]:
@@ -144,19 +145,19 @@ def select_for_drift(points: list[SyncPoint]) -> list[SyncPoint]:
         return points
     timestamps = [point.logged for point in sharp]
     rough = [point for point in points if point.error]
-    return sharp if all(_fits(point, sharp, timestamps, point.error + CLOSE_S) for point in rough) else points
+    return sharp if all(_fits(point, sharp, timestamps, point.error + CLOCK_NOISE_S) for point in rough) else points
 
 
 def group_by_time(points: Iterable[SyncPoint]) -> list[list[SyncPoint]]:
     """Group points that follow each other within seconds."""
-    return split_runs(sorted(points), lambda last, point: point.logged - last.logged <= BESIDE_S)
+    return split_runs(sorted(points), lambda last, point: point.logged - last.logged <= CONFIRMING_POINTS_S)
 
 
 def group_simultaneous(points: Iterable[SyncPoint]) -> list[list[SyncPoint]]:
     """Group points that are so close in time that they are off for the same reason."""
     found: list[list[SyncPoint]] = []
     for point in sorted(points):
-        if found and point.logged - found[-1][0].logged <= AT_ONCE_S:
+        if found and point.logged - found[-1][0].logged <= CORRELATED_POINTS_S:
             found[-1].append(point)
         else:
             found.append([point])
@@ -174,7 +175,7 @@ def estimate_error_s(group: list[SyncPoint]) -> float:
 def count_distinct_times(points: Iterable[SyncPoint]) -> int:
     """Return at how many different times there are points."""
     timestamps = sorted(point.logged for point in points)
-    return (len(timestamps) > 0) + sum(b - a > BESIDE_S for a, b in pairwise(timestamps))
+    return (len(timestamps) > 0) + sum(b - a > CONFIRMING_POINTS_S for a, b in pairwise(timestamps))
 
 
 def compute_typical_offset(points: list[SyncPoint]) -> float:
@@ -272,22 +273,27 @@ def _select_confirmed(messages: list[SyncPoint], proved: list[SyncPoint]) -> lis
     found = []
     begins = [point.logged for point in beside]
     for point in near:
-        first, last = bisect_left(begins, point.logged - BESIDE_S), bisect_right(begins, point.logged + BESIDE_S)
+        first, last = (
+            bisect_left(begins, point.logged - CONFIRMING_POINTS_S),
+            bisect_right(begins, point.logged + CONFIRMING_POINTS_S),
+        )
         if any(_agree(point, other) for other in beside[first:last]):
             found.append(point)
     return _drop_reused_lines(found)
 
 
-def _fits(point: SyncPoint, anchors: list[SyncPoint], timestamps: list[float], most: float = NEAR_S) -> bool:
+def _fits(
+    point: SyncPoint, anchors: list[SyncPoint], timestamps: list[float], most: float = MAX_ANCHOR_DISTANCE_S
+) -> bool:
     """Return whether a point is within so many seconds of the nearest anchor, plus the possible drift."""
     at = point.logged
     n = bisect_left(timestamps, at)
     if n == len(timestamps) or (n and at - timestamps[n - 1] <= timestamps[n] - at):
         n -= 1
-    by_drift = min(MAX_DRIFT_RATE * abs(timestamps[n] - at), NEAR_S)
+    by_drift = min(MAX_DRIFT_RATE * abs(timestamps[n] - at), MAX_ANCHOR_DISTANCE_S)
     return abs(point.ahead - anchors[n].ahead) <= most + by_drift
 
 
 def _agree(point: SyncPoint, other: SyncPoint) -> bool:
     apart = abs(point.logged - other.logged)
-    return point.event != other.event and abs(point.ahead - other.ahead) <= CLOSE_S + MAX_DRIFT_RATE * apart
+    return point.event != other.event and abs(point.ahead - other.ahead) <= CLOCK_NOISE_S + MAX_DRIFT_RATE * apart

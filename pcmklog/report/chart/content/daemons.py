@@ -6,8 +6,8 @@ from itertools import groupby
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.sequences.faults import MAX_STARTUP_S
 from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_family
 from pcmklog.report.chart.content.entries import SAME_EVENT_S, list_citing_entries, list_entries
 from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
@@ -24,7 +24,7 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRunRow, read_runs
-from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import PACEMAKER
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
@@ -214,7 +214,7 @@ def _list_attempts(lives: Iterable[_Life]) -> Iterator[Period]:
     labels = label("Failed attempt to start", "Failed attempt")
     for run, since, until, _ in lives:
         if run.how == "unknown" and since == until and since.is_integer():  # it happened within this whole second
-            yield Period("fault", since, since + SLACK_S, labels, run.began_event, run.node)
+            yield Period("fault", since, since + ROUNDING_S, labels, run.began_event, run.node)
         elif run.how == "unknown" or (run.how == "refused" and since < until):
             yield Period("fault", since, until, labels, run.began_event, run.node)
 
@@ -351,11 +351,11 @@ def _draw_startup(store: Store, startup: SequenceRecord) -> Period:
     """Return the start of Pacemaker.  A step that is logged only hours later does not show that it took so long."""
     own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"] or startup.steps
     (began, proof), joined = find_pacemaker_start(store, startup), startup.find_step(JOINED)
-    last = max([began, *(step.ts for step in own if step.ts - began <= MAX_STARTUP_S)])
+    last = max([began, *(step.ts for step in own if step.ts - began <= LONGEST_STARTUP_S)])
     period = Period("operation", began, last, label("Starting"), proof, startup.node)
-    if joined and 0 <= joined.ts - began <= MAX_STARTUP_S:
+    if joined and 0 <= joined.ts - began <= LONGEST_STARTUP_S:
         return period._replace(ended=joined.ts, labels=label("Start and join", "Start"))
-    if startup.outcome == "incomplete" and startup.ended - began > SLACK_S:
+    if startup.outcome == "incomplete" and startup.ended - began > ROUNDING_S:
         labels = label("Started, but not joined", "Not joined")
         return period._replace(kind="waiting", ended=startup.ended, labels=labels)
     return period._replace(labels=label("Start")) if startup.outcome == "complete" else period

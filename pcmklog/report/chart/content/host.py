@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import LONGEST_SHUTDOWN_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.database.stamps import load_event_times
@@ -13,8 +14,8 @@ from pcmklog.report.chart.content.entries import find_citing_entry, find_next_en
 from pcmklog.report.chart.content.history import find_extent, list_logged
 from pcmklog.report.chart.content.pauses import list_machine_pauses
 from pcmklog.report.chart.content.tracks import Frame, Period, Proof, Track, label, stack_periods
-from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
-from pcmklog.state.host.boots.shutdowns import MAX_SHUTDOWN_S, HostShutdown, list_host_shutdowns
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
+from pcmklog.state.host.boots.shutdowns import HostShutdown, list_host_shutdowns
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.store import Store, once
 
@@ -116,29 +117,29 @@ def _spans_shutdown(store: Store, node: str, boot: _Boot) -> bool:
     if boot.ended is None:
         return False
     return any(
-        one.began < boot.began + SLACK_S < one.until - SAME_BOOT_S < boot.ended
+        one.began < boot.began + ROUNDING_S < one.until - SAME_BOOT_S < boot.ended
         for one in list_host_shutdowns(store, node)
     )
 
 
 def _find_silence(store: Store, node: str, booted: float) -> Period | None:
-    last = load_event_times(store)[node].last(before=booted - SLACK_S)
+    last = load_event_times(store)[node].last(before=booted - ROUNDING_S)
     if last is None:
         return None
-    last_line = _index_last_lines(store).last(node, booted - SLACK_S)
+    last_line = _index_last_lines(store).last(node, booted - ROUNDING_S)
     return _make_silence(node, max(last, last_line.ts) if last_line else last, booted)
 
 
 def _draw_shutdown(store: Store, shutdown: HostShutdown, boots: list[_Boot]) -> Iterator[Period]:
     """Yield a shutdown up to its last message, and the time until the next sign of a boot."""
-    following = (boot.began for boot in boots if shutdown.began < boot.began <= shutdown.until + SLACK_S)
+    following = (boot.began for boot in boots if shutdown.began < boot.began <= shutdown.until + ROUNDING_S)
     booted = next(following, shutdown.until)
-    last = load_event_times(store)[shutdown.node].last(before=booted - SLACK_S) or -inf
+    last = load_event_times(store)[shutdown.node].last(before=booted - ROUNDING_S) or -inf
     entry = find_citing_entry(store, ["host-shutdown"], shutdown.proof)
     began = entry.ts if entry else shutdown.began
     last = max(last, began)
     yield Period("operation", began, last, label("Shutdown", "Stop"), shutdown.proof, shutdown.node)
-    if booted < shutdown.began + MAX_SHUTDOWN_S:
+    if booted < shutdown.began + LONGEST_SHUTDOWN_S:
         yield _make_silence(shutdown.node, last, booted)._replace(labels=label("Reboot, no log messages", "Reboot"))
 
 

@@ -19,7 +19,7 @@ from pcmklog.store import Row, Store
 MOST_BYTES = 1_100_000  # of the texts, and of the columns as they are written
 MOST_EVENTS = 100_000
 ROW = 26  # bytes of a row in the columns, about
-AGAIN = 30.0  # seconds from one line to the next equal one that still is a repetition
+REPEATED_LINE_S = 30.0  # from one line to the next equal line that is still a repetition
 LONGEST = 400  # letters of a text; file and line lead to the rest
 LEVELS = ("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace")
 WHOLE = "select count(*) as n, count(*) - count(ts) as undated from event"
@@ -100,7 +100,7 @@ def _find_runs(store: Store, chosen: str, proofs: Sequence[int]) -> Runs:
     order = np.lexsort((ts, wordings))
     ts, wordings = ts[order], wordings[order]
     is_fresh = np.ones(len(order), bool)
-    is_fresh[1:] = (wordings[1:] != wordings[:-1]) | (np.diff(ts) > AGAIN)
+    is_fresh[1:] = (wordings[1:] != wordings[:-1]) | (np.diff(ts) > REPEATED_LINE_S)
     begins = np.flatnonzero(is_fresh)
     times, lowest = np.diff(begins, append=len(order)), np.minimum.reduceat(order, begins)
     has_proof = np.logical_or.reduceat(np.isin(ids[order], proofs), begins)

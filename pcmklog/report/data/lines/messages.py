@@ -4,10 +4,10 @@ from collections.abc import Iterable, Sequence
 
 import numpy as np
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.ingest.time.line_order import LoggedLines
 from pcmklog.report.data.lines.blocks import strip_variables
 
-SAME_S = 1.0  # between two copies of a message: one log may have whole seconds
 DETAIL = " | "  # Pacemaker's detail log has more behind it than syslog
 SOUGHT_CHARS = 60
 
@@ -61,7 +61,7 @@ def pair_messages(keys: Sequence[int], lines: LoggedLines, is_coarse: np.ndarray
 def _list_neighbours(keys: np.ndarray, lines: LoggedLines) -> list[int]:
     """Return the rows that have an equal message near them, sorted by message and time."""
     order = np.lexsort((lines.line, lines.file, lines.ts, keys))
-    is_near = (np.diff(keys[order]) == 0) & (np.diff(lines.ts[order]) <= SAME_S)
+    is_near = (np.diff(keys[order]) == 0) & (np.diff(lines.ts[order]) <= ROUNDING_S)
     return [*order[np.pad(is_near, (1, 0)) | np.pad(is_near, (0, 1))].tolist()]
 
 
@@ -75,7 +75,7 @@ def _pair_copies(
     for row in rows:
         while oldest < len(occurrences):
             first = occurrences[oldest][0]
-            if keys[first] == keys[row] and times[row] - times[first] <= SAME_S:
+            if keys[first] == keys[row] and times[row] - times[first] <= ROUNDING_S:
                 break
             oldest += 1
         place = max(next_free.get(files[row], 0), oldest)

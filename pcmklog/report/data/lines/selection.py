@@ -11,6 +11,7 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import CONTEXT_AFTER_S, CONTEXT_BEFORE_S
 from pcmklog.incidents import storm
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.failures.ranking import is_foreign
@@ -38,7 +39,6 @@ from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.sequences.late_lines import map_earliest_times
 from pcmklog.store import Store
 
-BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
 MAX_WHOLE_LINES, MAX_WHOLE_BYTES = 400_000, 64_000_000  # more cannot be compressed to the size of a page
 MAX_LINES, MAX_BYTES = 80_000, 13_000_000  # of a bundle that has more
 WIDER = (4, 16, 64, 256)  # times the usual range, where such a bundle has few lines near its incidents
@@ -212,7 +212,7 @@ def _drop_applications(block: Block, scan: LineMetrics, cited: Sequence[Place]) 
 def _merge_ranges(moments: np.ndarray, factor: int) -> list[list[float]]:
     ranges: list[list[float]] = []
     for moment in moments.tolist():
-        since, until = moment - factor * BEFORE_S, moment + factor * AFTER_S
+        since, until = moment - factor * CONTEXT_BEFORE_S, moment + factor * CONTEXT_AFTER_S
         if ranges and since <= ranges[-1][1]:
             ranges[-1][1] = until
         else:
@@ -246,7 +246,7 @@ def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Pl
     sources = {row.id: row for row in store.sources}
     for incident in incidents[:MAX_DETAILED]:
         if incident.began is not None:
-            until = min(incident.ended or incident.began, incident.began + AFTER_S)
+            until = min(incident.ended or incident.began, incident.began + CONTEXT_AFTER_S)
             for one in read_activities(store, incident.began - RARE_BEFORE_S, until):
                 if one.kind in ("login", "command", "package"):
                     source = sources[one.proof.source]

@@ -5,11 +5,12 @@ from enum import IntEnum, StrEnum
 from functools import cached_property
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Finding, Line
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow
 from pcmklog.state.sequences.processes import map_runs_by_node, select_run_ids
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
 FATAL_OUTCOMES = ("failed", "killed", "crashed")
@@ -96,7 +97,7 @@ class Column:
 
     def has_ended_badly(self, run: DaemonRunRow) -> bool:
         """Return whether a process ended during the sequence with an error, or was killed or lost."""
-        if run.ended is None or not self.sequence.began - SLACK_S <= run.ended <= self.sequence.ended + SLACK_S:
+        if run.ended is None or not self.sequence.began - ROUNDING_S <= run.ended <= self.sequence.ended + ROUNDING_S:
             return False
         if run.how in ("stopped", "exited"):
             return bool(run.status) or (run.how == "exited" and run.status is None)
@@ -123,7 +124,7 @@ class Column:
         sequence = self.sequence
         if sequence.outcome in FATAL_OUTCOMES:
             return True
-        is_over = all(run.ended is not None and run.ended < sequence.began + SLACK_S for run in self.parents)
+        is_over = all(run.ended is not None and run.ended < sequence.began + ROUNDING_S for run in self.parents)
         ended_at_once = sequence.outcome == "incomplete" and is_over
         return sequence.kind == "startup" and (sequence.outcome == "refused" or ended_at_once)
 

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import FENCING_RESULT_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.sequences.faults import SequenceFault
 from pcmklog.model import Finding
@@ -15,15 +16,13 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.sequences.daemon_run import DaemonRunRow
 from pcmklog.state.sequences.draft import Deviation
 from pcmklog.state.sequences.model import ENDED, OUT_OF_ORDER, STOPPING
-from pcmklog.state.sequences.record import SLACK_S, Step
+from pcmklog.state.sequences.record import Step
 
 END = "`<subject>` ended"
 COROSYNC_STOPPED, DAEMONS_STOPPED = Title("Corosync stopped"), Title("Daemons stopped")
 COROSYNC_ASKED, PACEMAKER_STOPPED = Title("Corosync asked to stop"), Title("Pacemaker stopped")
 FENCED, LOST = Title("Node fenced"), Title("Cluster software ended")
 DEVIATIONS = {OUT_OF_ORDER: 'before the step "<after>"', "unexpected": "refused", "repeated": "", "slow": "slow"}
-FATAL_S = 2.0  # from a fault to the end of the startup that it cut short
-FENCING_S = 180.0  # after the last message of a node, in which a fencing operation accounts for its silence
 
 
 def mark_faults(column: Column, faults: Sequence[SequenceFault]) -> None:
@@ -139,7 +138,9 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
         if ends > 1:
             cell.words.append([f"ended {ends} times in all"])
         reason = next((failure.event for failure in column.sequence.failures if failure.event), None)
-        cell.mark = Mark(Urgency.FAILURE, coalesce(run.ended, inf) + SLACK_S, reason or cell.proof)  # after its reason
+        cell.mark = Mark(
+            Urgency.FAILURE, coalesce(run.ended, inf) + ROUNDING_S, reason or cell.proof
+        )  # after its reason
         column.cells[title], column.own_rows[title] = cell, ""
         column.named_roles.add(run.role)
     return column.cells[title]
@@ -150,7 +151,7 @@ def _mark_silence(column: Column, run: DaemonRunRow) -> Cell:
     since = coalesce(run.ended, column.sequence.ended)
     succeeded = (one for one in read_fencings(column.store) if one.target == run.node and one.outcome == "succeeded")
     fencing = next(
-        (one for one in succeeded if since - SLACK_S <= coalesce(one.ended, -inf) <= since + FENCING_S), None
+        (one for one in succeeded if since - ROUNDING_S <= coalesce(one.ended, -inf) <= since + FENCING_RESULT_S), None
     )
     if fencing:
         title, cell = FENCED, Cell(fencing.ended, fencing.events[0])
@@ -167,7 +168,9 @@ def _mark_unreached(column: Column) -> None:
     if sequence.outcome in ("complete", "cut off"):
         return
     last_faults = (mark for _, mark in column.list_marked() if mark.urgency is Urgency.FAILURE)
-    is_blocked = sequence.kind == "startup" and any(abs(mark.at - sequence.ended) <= FATAL_S for mark in last_faults)
+    is_blocked = sequence.kind == "startup" and any(
+        abs(mark.at - sequence.ended) <= SAME_MOMENT_S for mark in last_faults
+    )
     standard = [(title, cell) for title, cell in column.cells.items() if title not in column.own_rows]
     for place, (_, cell) in enumerate(standard):
         is_passed = cell.is_passed or any(
@@ -254,6 +257,6 @@ def _mark_early_corosync_exit(column: Column) -> None:
     places = column.store.locate_lines([corosync.event, pacemaker.event])
     is_in_one_file = len({place.file if place else None for place in places}) == 1
     cell = column.cells[COROSYNC_STOPPED]
-    if cell.mark is None and (is_in_one_file or pacemaker.ts - corosync.ts >= SLACK_S):
+    if cell.mark is None and (is_in_one_file or pacemaker.ts - corosync.ts >= ROUNDING_S):
         cell.words.append(["before Pacemaker had stopped"])
         cell.mark = Mark(Urgency.SIDE_EFFECT, corosync.ts, corosync.event)

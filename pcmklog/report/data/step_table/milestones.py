@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_role
@@ -21,14 +22,13 @@ from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, EndSign
 from pcmklog.state.sequences.model import ADOPTED, ENDED, FORKED, STOPPING, StepModel, is_version_in, load_stack_model
 from pcmklog.state.sequences.readiness import HAS_QUORUM, index_quorum_messages
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, Step
+from pcmklog.state.sequences.record import SequenceRecord, Step
 from pcmklog.state.sequences.units import list_service_events, name_service
 from pcmklog.store import Store, once
 
 PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 STOP_RESULTS = "node = ? and ts between ? and ? and task = 'stop' and stage = 'result'"
 OTHERWISE = {"startup": "earlier", "shutdown": "no"}
-KEPT_RUNNING_S = 10.0  # for which a layer has to outlive the shutdown of the other one
 
 
 class Milestone(NamedTuple):
@@ -93,7 +93,7 @@ def _is_layer_running(column: Column, layer: str) -> bool:
         return False
     if sequence.kind == "startup":
         return layer == MESSAGING
-    return bool(coalesce(run.ended, run.last, -inf) > sequence.ended + KEPT_RUNNING_S)
+    return bool(coalesce(run.ended, run.last, -inf) > sequence.ended + SURVIVAL_S)
 
 
 def _has_passed(sequence: SequenceRecord, model: StepModel) -> bool:
@@ -127,7 +127,7 @@ def _read_corosync_request(column: Column, milestone: Milestone) -> Cell | None:
     sequence, logged = column.sequence, _read_step(column, milestone)
     until = coalesce(logged and logged.at, sequence.ended)
     for event in list_service_events(column.store, "unit.stopping"):
-        is_then = event.node == sequence.node and sequence.began <= coalesce(event.ts, inf) < until - SLACK_S
+        is_then = event.node == sequence.node and sequence.began <= coalesce(event.ts, inf) < until - ROUNDING_S
         if is_then and name_service(event) == "Corosync":
             return Cell(event.ts, event.id)
     return logged
@@ -207,7 +207,7 @@ def _await_quorum(column: Column, until: float) -> Cell | None:
     logged = index_quorum_messages(column.store).between([sequence.node], sequence.began, until)
     if gained := next((message for message in logged if message.kind in HAS_QUORUM), None):
         return Cell(gained.ts, gained.id)
-    has_corosync_died = column.has_died and until <= sequence.ended + SLACK_S
+    has_corosync_died = column.has_died and until <= sequence.ended + ROUNDING_S
     if has_corosync_died:
         return None
     if logged:
@@ -223,8 +223,8 @@ def _read_resources(column: Column, milestone: Milestone) -> Cell | None:
     running = list_running_resources(column.store, sequence)
     if not running:
         return Cell(absence=Absence.NO_RESOURCES)
-    until = sequence.ended + SLACK_S
-    results = select_operations(column.store, STOP_RESULTS, sequence.node, sequence.began - SLACK_S, until)
+    until = sequence.ended + ROUNDING_S
+    results = select_operations(column.store, STOP_RESULTS, sequence.node, sequence.began - ROUNDING_S, until)
     last_results = {row.resource: row for row in results}
     failed = {resource for resource, row in last_results.items() if not row.ok}
     stopped = [run for run in running if coalesce(run.stopped, inf) <= until and run.resource not in failed]

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.sequences.units import SequenceFailure, ShownUnit, UnitTimes
 from pcmklog.model import Finding
@@ -16,7 +17,6 @@ from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
 MAX_RESOURCES, MAX_UNITS = 2, 3
-SAME_FAILURE_S = 2.0  # between the lines of several daemons about one result
 OPERATIONS = "node = ? and ts between ? and ? and stage in ('request', 'result')"
 EXPECTED_TASKS = {"startup": ("start", "promote"), "shutdown": ("stop", "demote")}
 TASK_NAMES = {"promote": "Promotion", "demote": "Demotion"}
@@ -52,7 +52,7 @@ class Operation(NamedTuple):
         result = self.result
         if result is None or result.ok or (finding.node, finding.operation) != (result.node, self.task):
             return False
-        is_then = finding.at is not None and abs(finding.at - result.ts) <= SAME_FAILURE_S
+        is_then = finding.at is not None and abs(finding.at - result.ts) <= SAME_MOMENT_S
         return result.event in finding.evidence or (is_then and self.resource in map(strip_instance, finding.resources))
 
 

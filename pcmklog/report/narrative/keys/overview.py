@@ -6,6 +6,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.impact.downtime import is_lasting, measure_downtime
@@ -13,7 +14,6 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.report.narrative.keys.tables import select_urgent
 from pcmklog.report.narrative.keys.types import Downtime, OverviewRow
-from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.store import Row
 from pcmklog.words import format_iso
 
@@ -47,7 +47,7 @@ def sum_downtime(outages: Sequence[Row]) -> Downtime:
         "downtime_min_s": length.least if length else None,
         "downtime_max_s": length.most if length and all(row.ended or row.is_removed for row in outages) else None,
         "is_estimate": any(
-            row.earliest is None or row.latest - row.earliest > MOMENT_S or not row.is_end_seen for row in outages
+            row.earliest is None or row.latest - row.earliest > SAME_MOMENT_S or not row.is_end_seen for row in outages
         ),
         "is_down": any(is_lasting(row) and not row.unseen_on for row in outages),
     }

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable
 
+from pcmklog.common.windows import CLOCK_NOISE_S
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import Block, Piece, Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.narrative.parts.nodes import CLOCKS_APART_S
 from pcmklog.words import IN_UTC, NOBODY, NODE_TIME, listing, natural, version_key
 
 PRODUCTS = ("pacemaker", "corosync", "cman")
@@ -191,7 +191,7 @@ def describe_corrections(writer: Writer) -> str:
     findings = [*filter(facts.is_clock_correction, writer.findings.values())]
     nodes = {finding["node"] for finding in findings}
     for node in facts.get_rows(writer.report, "nodes"):
-        if abs(facts.get_section(node, "clock").get("offset_s") or 0.0) >= CLOCKS_APART_S:
+        if abs(facts.get_section(node, "clock").get("offset_s") or 0.0) >= CLOCK_NOISE_S:
             nodes.add(node["name"])
     if not nodes:
         return ""

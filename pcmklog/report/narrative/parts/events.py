@@ -11,7 +11,7 @@ from pcmklog.report.narrative.entries import list_own_places
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.types import EventLine
 
-QUIET_S = 3600.0  # a longer time without an event gets a row of its own
+QUIET_ROW_S = 3600.0  # a longer time without an event gets a row of its own
 EVENT_COLUMN = 2
 
 
@@ -45,7 +45,7 @@ def _describe_gap(previous: str, event: EventLine) -> str:
     if left_out := event.get("left_out_before"):
         events = wording.format_count(left_out, "event")
         return f"(The table omits {spell_duration(seconds)} with {events}.)"
-    return f"(The next row is {spell_duration(seconds)} later.)" if seconds > QUIET_S else ""
+    return f"(The next row is {spell_duration(seconds)} later.)" if seconds > QUIET_ROW_S else ""
 
 
 def _split_time(at: str) -> list[str]:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 
+from pcmklog.common.windows import CLOCK_NOISE_S
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -22,7 +23,6 @@ from pcmklog.report.narrative.parts.guidance import count_omitted
 from pcmklog.words import IN_UTC, display_zone, in_utc
 
 PRODUCTS = ("corosync", "cman", "pacemaker")
-CLOCKS_APART_S = 0.05
 MAX_NODES = 16
 MAX_CELL, MAX_CLUSTER_CELL = 80, 200  # characters
 
@@ -58,7 +58,7 @@ def _remark_on_clock(report: Report, node: Row) -> str:
     clock = facts.get_section(node, "clock")
     offset = clock.get("offset_s")
     if offset is not None:
-        return f"clock {offset:+.1f} s" if abs(offset) >= CLOCKS_APART_S else ""
+        return f"clock {offset:+.1f} s" if abs(offset) >= CLOCK_NOISE_S else ""
     is_missed = not facts.is_excerpt(report) or any(row["kind"] == "clock" for row in facts.get_rows(report, "lacks"))
     is_adrift = len(facts.get_rows(report, "nodes")) > 1 and clock.get("reference")
     return "clock offset not known" if is_adrift and is_missed else ""
@@ -93,7 +93,7 @@ def describe_node_clocks(report: Report) -> Text:
     """Return how a time of the report appears in the logs of each node, so that the reader can search for it."""
     nodes = facts.get_rows(report, "nodes")
     differences = {str(node["name"]): _measure_difference(facts.get_section(node, "clock")) for node in nodes}
-    apart = {name: seconds for name, seconds in differences.items() if seconds and abs(seconds) > CLOCKS_APART_S}
+    apart = {name: seconds for name, seconds in differences.items() if seconds and abs(seconds) > CLOCK_NOISE_S}
     if apart:
         return _give_examples(report, apart)
     if not nodes or None in differences.values() or not in_utc():

@@ -2,12 +2,11 @@
 
 from bisect import bisect_left
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.state.config.updates.inputs import compare_inputs
 from pcmklog.state.config.updates.logged import CibUpdate, read_logged_updates
 from pcmklog.store import Store
-
-SLACK_S = 2.0  # timestamps of whole seconds
 
 
 @once_per_bundle
@@ -17,8 +16,8 @@ def list_updates(store: Store) -> list[CibUpdate]:
     times = sorted(change.ts for change in known)
 
     def is_logged(since: float, until: float) -> bool:
-        near = bisect_left(times, since - SLACK_S)
-        return near < len(times) and times[near] <= until + SLACK_S
+        near = bisect_left(times, since - SAME_MOMENT_S)
+        return near < len(times) and times[near] <= until + SAME_MOMENT_S
 
     known += [change for _, change in compare_inputs(store, is_logged)]
     return sorted(known, key=lambda change: change.ts)

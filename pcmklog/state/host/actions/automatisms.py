@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
@@ -18,7 +19,6 @@ from pcmklog.store import Store
 ANNOUNCED_S = 10.0  # from a program's line to the stop that it announces
 PACKAGE_S = 60.0  # from the line about a package to the restart by its scripts
 PROMPT_S = 10.0  # from the begin of a job whose end is not logged to a stop that may be its own
-SLACK_S = 1.0  # timestamps of whole seconds
 MARKS = (b"orosync", b"acemaker")
 STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b(?![-/]|\.(?:log|conf))")
 STOPS = compile_lazily(r"(?i)\b(?:restart|stop)(?:p?ing)?\b|state=(?:restarted|stopped)")
@@ -51,7 +51,7 @@ def find_stack_stopper(store: Store, node: str, at: float) -> Automatism | None:
             found = _describe_job(store, job, "stopped the cluster software")
             text = f"{found.text}; {said.text}" if said else found.text
             return found._replace(text=text, proofs=(*(said.proofs if said else ()), *found.proofs))
-    for one in read_package_changes(store, at - PACKAGE_S, at + SLACK_S):
+    for one in read_package_changes(store, at - PACKAGE_S, at + ROUNDING_S):
         if one.node == node and one.kind == "package" and STACK.fullmatch(one.subject):
             text = f"the {one.text}, and Pacemaker was stopped with that"
             return Automatism("package", one.subject, one.subject, text, one.ts, (one.proof,))
@@ -79,7 +79,7 @@ def _is_near(job: JobRun, at: float) -> bool:
 
 def _list_running_jobs(store: Store, node: str, at: float) -> list[JobRun]:
     """Return the jobs that may have been running, the latest first."""
-    return [job for job in reversed(read_job_runs(store, at - SLACK_S, at + SLACK_S)) if job.node == node]
+    return [job for job in reversed(read_job_runs(store, at - ROUNDING_S, at + ROUNDING_S)) if job.node == node]
 
 
 def _describe_job(store: Store, job: JobRun, deed: str) -> Automatism:
@@ -94,7 +94,7 @@ def _find_announcement(store: Store, node: str, at: float) -> Automatism | None:
 
 def _list_announcements(store: Store, node: str, at: float) -> Iterator[Automatism]:
     """Yield the lines of other programs that speak of a stop or restart of the cluster software just before a time."""
-    since, until = at - ANNOUNCED_S, at + SLACK_S
+    since, until = at - ANNOUNCED_S, at + ROUNDING_S
     for hit in find_in_system_logs(store, select_system_chunks(store, since, until, [node]), MARKS):
         record = split_known_header(hit.text.encode()) if hit.node == node and since <= int(hit.ts) <= at else None
         if not record or not record.program or BYSTANDERS.match(record.program) or daemons.get_role(record.program):

@@ -19,6 +19,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.state.host.actions.job_run import JobKind, JobRun
 from pcmklog.state.host.logs.search import Hit
 
@@ -39,7 +40,6 @@ PATTERNS = {
         r"(?:(?P<begins>starting)|finished) (?P<name>\S+)$"
     ),
 }
-SAME_TIME_S = 2.0  # within which another file has the same line, and a job begins after its session
 MAX_OVERLAPPING = 16  # runs of one job
 
 
@@ -82,7 +82,7 @@ def _drop_copies(steps: Iterable[_Step]) -> Iterator[_Step]:
     seen: dict[tuple[object, ...], Hit] = {}
     for step in steps:
         earlier = seen.get(step[:-1])
-        if earlier is None or earlier.proof.source == step.hit.proof.source or step.hit.ts - earlier.ts > SAME_TIME_S:
+        if earlier is None or earlier.proof.source == step.hit.proof.source or step.hit.ts - earlier.ts > COPY_DELAY_S:
             seen[step[:-1]] = step.hit
             yield step
 
@@ -109,7 +109,7 @@ def _group_simultaneous(spans: Iterable[Span]) -> list[list[Span]]:
     last: dict[str, list[Span]] = {}
     for span in spans:
         step = span[0]
-        if step.user not in last or step.hit.ts - last[step.user][-1][0].hit.ts > SAME_TIME_S:
+        if step.user not in last or step.hit.ts - last[step.user][-1][0].hit.ts > COPY_DELAY_S:
             groups.append([])
             last[step.user] = groups[-1]
         last[step.user].append(span)
@@ -133,7 +133,7 @@ def _end_with_sessions(node: str, group: Sequence[Span]) -> Iterator[JobRun]:
 
 
 def _are_close(one: float | None, other: float | None) -> bool:
-    return one == other if one is None or other is None else abs(one - other) <= SAME_TIME_S
+    return one == other if one is None or other is None else abs(one - other) <= COPY_DELAY_S
 
 
 def _make_run(node: str, span: Span) -> JobRun:

@@ -16,7 +16,7 @@ from pcmklog.store import Query, Store, once
 
 __all__ = ["JobRun", "read_job_runs"]
 
-MARGIN_S = 7200.0  # around the range, in which the begins and ends of its jobs are sought
+JOB_MARGIN_S = 7200.0  # around the range, in which the begins and ends of its jobs are sought
 MARGIN_CHUNKS = 4  # of each file on either side
 ASSUMED_RUN_S = 600.0  # so long a job without a known end counts as running
 MIN_REPEAT_S = 2.0  # a unit that starts again sooner is a dependency of several other units
@@ -55,21 +55,21 @@ def _get_answers(_store: Store) -> dict[tuple[float, float], list[JobRun]]:
 
 
 def _read_runs(store: Store, since: float, until: float) -> list[JobRun]:
-    runs = [*_read_cron_runs(store, since, until), *_read_unit_runs(store, since - MARGIN_S, until + MARGIN_S)]
+    runs = [*_read_cron_runs(store, since, until), *_read_unit_runs(store, since - JOB_MARGIN_S, until + JOB_MARGIN_S)]
     inside = (run for run in runs if run.began <= until and (run.ended or run.began + ASSUMED_RUN_S) >= since)
     return sorted(inside, key=attrgetter("began", "proof"))
 
 
 def _read_cron_runs(store: Store, since: float, until: float) -> Iterator[JobRun]:
-    later = group_rows(select_system_chunks(store, until, until + MARGIN_S, most=0), "source")
+    later = group_rows(select_system_chunks(store, until, until + JOB_MARGIN_S, most=0), "source")
     chunks = [
-        *select_system_chunks(store, since - MARGIN_S, since, most=MARGIN_CHUNKS),
+        *select_system_chunks(store, since - JOB_MARGIN_S, since, most=MARGIN_CHUNKS),
         *select_system_chunks(store, since, until),
         *(chunk for own in later.values() for chunk in own[:MARGIN_CHUNKS]),
     ]
     hits = find_in_system_logs(store, [*{chunk.place: chunk for chunk in chunks}.values()], cron.MARKS)
     for node, own in group_rows(
-        (hit for hit in hits if since - MARGIN_S <= hit.ts <= until + MARGIN_S), "node"
+        (hit for hit in hits if since - JOB_MARGIN_S <= hit.ts <= until + JOB_MARGIN_S), "node"
     ).items():
         yield from cron.parse_cron_runs(node, own) if node else ()
 

@@ -5,9 +5,10 @@ from collections.abc import Iterator
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BOOT_S
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activity import Activity
-from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.logged import decode_audit_value
 from pcmklog.state.host.logs.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks

@@ -10,9 +10,9 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.state.host.logs.records import LogLine

@@ -9,13 +9,12 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BOOT_S, EARLY_BOOT_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, group_rows
 from pcmklog.model import Event
-from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.returns import EARLY_LINES_S
 from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, read_runs
 from pcmklog.store import Store, once
 
@@ -48,7 +47,7 @@ def read_boot_history(store: Store) -> list[LoggedBoot]:
         for group in _group_by_boot(own):
             is_boot = any(event.kind in (KERNEL, SYSTEMD) or event.id in confirmed for event in group)
             if is_boot:
-                first_start = starts.first(node, _get_time(group[0]) - EARLY_LINES_S, _get_time(group[0]))
+                first_start = starts.first(node, _get_time(group[0]) - EARLY_BOOT_LINES_S, _get_time(group[0]))
                 boots.append(_date_boot(node, group, first_start.ts if first_start else inf))
     return sorted(boots, key=lambda boot: (boot.ts, boot.node))
 

@@ -5,14 +5,13 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import BOOT_S, ROUNDING_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.state.sequences.daemon_run import parse_boot_duration
 from pcmklog.store import Query, Row, Store
 
-BOOT_S = 120.0  # from the kernel's first line to a unit that is started at boot
-SLACK_S = 1.0  # for timestamps without fractions
 BOOTS = Query(
     requires="kernel.booted | system.booted",
     sql="""
@@ -47,7 +46,7 @@ def list_boot_spans(store: Store, node: str, since: float = -inf, until: float =
 def _make_span(row: Row) -> BootSpan:
     began, ended = row.ts, row.ts + BOOT_S
     if row.duration:
-        began, ended = row.ts - parse_boot_duration(row.duration) - SLACK_S, row.ts
+        began, ended = row.ts - parse_boot_duration(row.duration) - ROUNDING_S, row.ts
     return BootSpan(began, ended, row.id, bool(row.duration), Line(row.source, row.line))
 
 

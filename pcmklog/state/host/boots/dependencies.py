@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Line
 from pcmklog.state.host.boots.unit_order import get_unit_order, list_unit_files
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
@@ -18,9 +19,8 @@ from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 
 STOPPING, STARTING = ("Requires", "PartOf", "BindsTo"), ("Requires", "Wants", "BindsTo")
-AT_ONCE_S = 0.25  # between two jobs of one transaction
+SAME_TRANSACTION_S = 0.25  # between two jobs of one transaction
 IMMEDIATE_S = 0.02  # the same, if nothing delays systemd
-SAME_SECOND_S = 1.0
 LONGEST_JOB_S = 300.0
 ENDS = ("stopping", "stopped", "deactivated", "failed")
 
@@ -40,14 +40,14 @@ class Dependency(NamedTuple):
 
 def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
     """Return the units that went down together with a unit.  A declared or immediate one excludes the others."""
-    steps = read_unit_changes(store, node, at - SAME_SECOND_S, at + LONGEST_JOB_S, with_mounts=True)
+    steps = read_unit_changes(store, node, at - ROUNDING_S, at + LONGEST_JOB_S, with_mounts=True)
     own = [step for step in steps if step.unit == unit and step.action in ("stopping", "stopped")]
     if not own:
         return []
     began, ended = own[0].ts, next((step.ts for step in own if step.action == "stopped"), own[0].ts)
     firsts = {step.name: step for step in reversed(steps) if step.action in ENDS and _is_other(step, unit)}
     declared = (_find_declaration(store, step, unit, step.unit, STOPPING) for step in firsts.values())
-    if known := [found for found in declared if found and found.step.ts <= ended + SAME_SECOND_S]:
+    if known := [found for found in declared if found and found.step.ts <= ended + ROUNDING_S]:
         return sorted(known, key=lambda found: found.step.ts)[:1]
     adjacent = [step for step in firsts.values() if _is_adjacent(step, began, ended)]
     immediate = [step for step in adjacent if _is_immediate(steps, step, unit)]
@@ -58,8 +58,8 @@ def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> li
     """Return the first unit that was started together with a unit, and whose file pulls that unit in."""
     steps = read_unit_changes(store, node, at - LONGEST_JOB_S, at + LONGEST_JOB_S)
     starts = [step for step in steps if step.action in ("starting", "started", "finished")]
-    own = [step.ts for step in starts if step.unit == unit and step.ts >= at - SAME_SECOND_S][:2]
-    near = [step for step in starts if own and own[0] - SAME_SECOND_S <= step.ts <= own[-1] + SAME_SECOND_S]
+    own = [step.ts for step in starts if step.unit == unit and step.ts >= at - ROUNDING_S][:2]
+    near = [step for step in starts if own and own[0] - ROUNDING_S <= step.ts <= own[-1] + ROUNDING_S]
     firsts = {step.name: step for step in reversed(near) if _is_other(step, unit)}
     declared = (_find_declaration(store, step, step.unit, unit, STARTING) for step in firsts.values())
     return [*filter(None, declared)][:1]
@@ -79,7 +79,7 @@ def _is_other(step: UnitChange, unit: str) -> bool:
 
 def _is_adjacent(step: UnitChange, began: float, ended: float) -> bool:
     """Return whether a job began with another one, or directly after it, as it does if the two are ordered."""
-    return min(abs(step.ts - began), abs(step.ts - ended)) <= AT_ONCE_S
+    return min(abs(step.ts - began), abs(step.ts - ended)) <= SAME_TRANSACTION_S
 
 
 def _find_declaration(

@@ -3,6 +3,7 @@
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import DYING_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.store import Store
 
@@ -13,7 +14,6 @@ where node = ? and ts is not null and (daemon in ('pacemaker-remoted', 'pacemake
 order by ts, id
 """
 STOPS = ("unit.stopping", "unit.stopped", "unit.deactivated", "pacemakerd.signalled")
-STOP_S = 5.0  # from the stop of the executor to the last line about it
 LOGGED = "select 1 from event where node = ? and ts between ? and ? limit 1"
 
 
@@ -40,7 +40,7 @@ def find_remote_boot(store: Store, node: str, began: float, ended: float) -> Rem
         return RemoteBoot("booting", start.ts, start.id)
     if boot:
         return RemoteBoot("not-started", boot.ended, boot.event) if boot.is_exact and boot.ended <= ended else None
-    was_stopped = last < began and any(row.kind in STOPS and last - STOP_S <= row.ts <= last for row in signs)
+    was_stopped = last < began and any(row.kind in STOPS and last - DYING_S <= row.ts <= last for row in signs)
     if (
         was_stopped
         and following

@@ -10,17 +10,17 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Run, index_services, list_runs
-from pcmklog.state.sequences.record import FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import FIRST_STARTS_S, SequenceRecord, list_sequences
 from pcmklog.store import Row, Store, once
 
-BOOT_TO_STACK_S = 600.0  # from a boot to the start of the cluster stack, at most
-NEAR_S = 10.0  # in which a step of the host belongs to a sequence without a boot or a shutdown of the host
-SAME_BOOT_S = 2.0  # by which the syslog daemon may come up after Corosync
+HOST_STEP_S = 10.0  # in which a step of the host belongs to a sequence without a boot or a shutdown of the host
+SYSLOG_AFTER_COROSYNC_S = 2.0  # by which the syslog daemon may come up after Corosync
 UNIT_KINDS = {
     "startup": ("unit.starting", "unit.started", "unit.finished", "systemd.target_reached"),
     "shutdown": ("unit.stopping", "unit.stopped"),
@@ -64,24 +64,24 @@ class Span(NamedTuple):
 def find_sequence(store: Store, node: str | None, ts: float, kind: str | None = None) -> SequenceRecord | None:
     """Return the startup or shutdown that a node was in at a time, with the steps of its host; of two the later."""
     own = (one for one in list_sequences(store) if one.node == node and kind in (None, one.kind))
-    near = (one for one in own if one.earliest - SLACK_S <= ts <= one.latest)
+    near = (one for one in own if one.earliest - ROUNDING_S <= ts <= one.latest)
     inside = [one for one in near if (span := find_span(store, one)).since <= ts <= span.until]
     return min(inside, key=lambda one: (max(one.began - ts, ts - one.ended, 0.0), -one.began), default=None)
 
 
 def find_span(store: Store, sequence: SequenceRecord) -> Span:
     """Return the time from the boot to the first starts of resources, or from the first stop to the next boot."""
-    since = max(sequence.earliest, sequence.began - NEAR_S)
+    since = max(sequence.earliest, sequence.began - HOST_STEP_S)
     if sequence.kind == "startup":
         boot = _find_boot(store, sequence)
         # systemd's first lines are older than the syslog daemon that writes them.
-        since = since if boot is None else max(sequence.earliest, min(since, boot - NEAR_S))
+        since = since if boot is None else max(sequence.earliest, min(since, boot - HOST_STEP_S))
         return Span(since, min(sequence.latest, sequence.ended + FIRST_STARTS_S))
-    until = min(sequence.latest, sequence.ended + NEAR_S)
+    until = min(sequence.latest, sequence.ended + HOST_STEP_S)
     host = find_host_shutdown(store, sequence.node, sequence.began) or find_host_shutdown(store, sequence.node, until)
     if host is None:
         return Span(since, until)
-    return Span(max(sequence.earliest, min(since, host.began - SLACK_S)), min(sequence.latest, host.until))
+    return Span(max(sequence.earliest, min(since, host.began - ROUNDING_S)), min(sequence.latest, host.until))
 
 
 def involves_host(store: Store, sequence: SequenceRecord) -> bool:
@@ -95,7 +95,7 @@ def list_host_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
     """Return the steps of the model that are logged around a sequence, and its first or last resource, in order."""
     span = find_span(store, sequence)
     events = _index_events(store).between([sequence.node], *span)
-    early = [event for event in events if event.ts <= sequence.began + SAME_BOOT_S]
+    early = [event for event in events if event.ts <= sequence.began + SYSLOG_AFTER_COROSYNC_S]
     steps = (_match_step(model, early if model.boot else events, sequence.kind) for model in _load_model(sequence.kind))
     found = [*filter(None, (*steps, _find_resource_step(store, sequence, span)))]
     proofs = {step.proof for step in found}
@@ -113,8 +113,8 @@ def _list_storage_steps(store: Store, sequence: SequenceRecord, span: Span) -> I
 
 def _find_boot(store: Store, sequence: SequenceRecord) -> float | None:
     """Return when the host came up for a startup; None if it ran before, or the logs do not show it."""
-    since = max(sequence.earliest, sequence.began - BOOT_TO_STACK_S)
-    events = _index_events(store).between([sequence.node], since, sequence.began + SAME_BOOT_S)
+    since = max(sequence.earliest, sequence.began - BOOT_TO_CLUSTER_S)
+    events = _index_events(store).between([sequence.node], since, sequence.began + SYSLOG_AFTER_COROSYNC_S)
     for model in _load_model("startup"):
         if model.boot and (times := [event.ts for event in events if event.kind in model.kinds]):
             return float(times[-1])

@@ -4,11 +4,10 @@ from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import LONGEST_SHUTDOWN_S, SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.store import Query, Store, once
 
-MAX_SHUTDOWN_S = 1800.0  # then systemd forces the reboot
-SLACK_S = 2.0  # by which the first unit may be stopped before the first sign
 # The manager of a user has a startup and a shutdown of its own.
 SIGNS = Query(
     requires="system.shutting_down",
@@ -35,7 +34,7 @@ class HostShutdown(NamedTuple):
 def find_host_shutdown(store: Store, node: str | None, ts: float) -> HostShutdown | None:
     """Return the shutdown that a node was in at a time; None if there was none, or the logs do not show it."""
     own = _list_shutdowns(store).get(node, [])
-    place = bisect_right(own, ts + SLACK_S, key=attrgetter("began"))
+    place = bisect_right(own, ts + SAME_MOMENT_S, key=attrgetter("began"))
     return own[place - 1] if place and ts <= own[place - 1].until else None
 
 
@@ -51,7 +50,7 @@ def _list_shutdowns(store: Store) -> dict[str | None, list[HostShutdown]]:
         own = found.setdefault(sign.node, [])
         is_open = bool(own) and sign.ts < own[-1].until
         if sign.is_shutdown and not is_open:
-            own.append(HostShutdown(sign.node, sign.ts, sign.ts + MAX_SHUTDOWN_S, Line(sign.source, sign.line)))
+            own.append(HostShutdown(sign.node, sign.ts, sign.ts + LONGEST_SHUTDOWN_S, Line(sign.source, sign.line)))
         elif is_open and not sign.is_shutdown:
             own[-1] = own[-1]._replace(until=sign.ts)
     return found

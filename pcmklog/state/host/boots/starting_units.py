@@ -4,13 +4,14 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_survey import EARLY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.store import Store
 
-UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on its end was lost
+MAX_UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on its end was lost
 
 
 class StartingUnit(NamedTuple):
@@ -33,14 +34,14 @@ def find_start_range(store: Store, node: str, at: float) -> tuple[float, float]:
     boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
     since = max((ts for ts in boots if ts <= at), default=-inf)
     until = min((ts for ts in boots if ts > at), default=inf)
-    return max(since, at - UNIT_START_S), min(until, at + UNIT_START_S)
+    return max(since, at - MAX_UNIT_START_S), min(until, at + MAX_UNIT_START_S)
 
 
 def list_starting_units(store: Store, node: str, at: float) -> list[StartingUnit]:
     """Return the units and mounts that systemd had begun to start before a time, and had not finished starting."""
     since, until = find_start_range(store, node, at)
     steps = read_unit_changes(store, node, since, until, with_mounts=True)
-    if since <= at - UNIT_START_S:
+    if since <= at - MAX_UNIT_START_S:
         # Without a later line, the unit may have started long ago in a gap of the log.
         return [unit for unit in _pair_steps(steps, at) if unit.end]
     has_boot_ended = any(boot.is_exact for boot in list_boot_spans(store, node, since, at))
@@ -55,7 +56,7 @@ def _pair_steps(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit
         end = following.get(name)
         is_restarted = end is not None and end.action == "starting"
         # Old versions of systemd log "Starting" just after "Started" for a unit that is ready at once.
-        is_reversed = step.ts - started.get(name, -inf) <= SLACK_S
+        is_reversed = step.ts - started.get(name, -inf) <= ROUNDING_S
         if step.action == "starting" and not (is_restarted or is_reversed):
             yield StartingUnit(step, end)
 

@@ -4,14 +4,14 @@ from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import LONGEST_BOOT_S, SAME_MOMENT_S
 from pcmklog.parsers.inventory.unit_properties import unescape_name
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.store import Store
 
-LONGEST_BOOT_S = 1800.0
-NEAR_S = 600.0  # from a time in a boot to the units that are compared with it; a boot may hang for hours
+BOOT_PHASE_S = 600.0  # from a time in a boot to the units that are compared with it; a boot may hang for hours
 
 
 class Phase(NamedTuple):
@@ -49,14 +49,14 @@ class UnitJob(NamedTuple):
 def find_phase(store: Store, node: str, ts: float) -> Phase | None:
     """Return the boot or shutdown that a host was in at a time."""
     if shutdown := find_host_shutdown(store, node, ts):
-        return Phase("shutdown", node, shutdown.began - SLACK_S, shutdown.until)
+        return Phase("shutdown", node, shutdown.began - SAME_MOMENT_S, shutdown.until)
     near = list_boot_spans(store, node, ts - LONGEST_BOOT_S, ts + LONGEST_BOOT_S)
     inside = [one for one in near if one.began <= ts <= one.ended]
     if boot := next((one for one in inside if one.is_exact), None):
-        return Phase("boot", node, max(boot.began, ts - NEAR_S), min(boot.ended, ts + NEAR_S))
+        return Phase("boot", node, max(boot.began, ts - BOOT_PHASE_S), min(boot.ended, ts + BOOT_PHASE_S))
     if not inside or any(one.is_exact and inside[-1].began <= one.ended <= ts for one in near):
         return None
-    return Phase("boot", node, inside[-1].began, ts + NEAR_S, is_exact=False)
+    return Phase("boot", node, inside[-1].began, ts + BOOT_PHASE_S, is_exact=False)
 
 
 def read_unit_jobs(store: Store, phase: Phase) -> list[UnitJob]:

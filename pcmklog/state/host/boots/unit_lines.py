@@ -12,6 +12,7 @@ from math import floor, inf
 from operator import attrgetter
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.unit_jobs import UnitJob
@@ -19,9 +20,8 @@ from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_line_at, read_lines
 from pcmklog.store import Store
 
-ADJACENT_S = 1.0  # between a message and the line of systemd that it belongs to
-NEAR_S = 30.0  # between the failure of a unit and the time of its finding
-EARLIER_S = 60.0  # before a start, in which other processes are seen
+UNIT_TO_FINDING_S = 30.0  # between the failure of a unit and the time of its finding
+OTHER_PROCESSES_S = 60.0  # before a start, in which other processes are seen
 AT_BEGINNING, BEFORE_END, DIRECTLY_BEFORE_END = 1, 2, 6  # points for the position of a message
 COMM_LENGTH = 15  # characters of a program's name that the kernel keeps
 OF_SYSTEM = compile_lazily(r"(?i)systemd.*|kernel|sudo|su|cron|crond|sshd.*|rsyslogd|dbus.*|ansible.*|\(.*\)")
@@ -106,7 +106,7 @@ def _find_preceding_writer(store: Store, job: UnitJob, ends: Mapping[Line, float
     if end.action not in ("started", "finished"):
         return None
     above = end.proof._replace(line=end.proof.line - 1)
-    while not end.is_base_system and end.ts - ends.get(above, -inf) < ADJACENT_S:
+    while not end.is_base_system and end.ts - ends.get(above, -inf) < ROUNDING_S:
         above = above._replace(line=above.line - 1)
     line = read_line_at(store, above, end.ts, end.node) if above.line > 0 else None
     return (line.program, line.pid) if line else None
@@ -114,8 +114,8 @@ def _find_preceding_writer(store: Store, job: UnitJob, ends: Mapping[Line, float
 
 def _find_last_message(lines: Sequence[LogLine], job: UnitJob) -> LogLine | None:
     """Return the message that directly precedes the end of a job."""
-    until = job.done if job.done % 1 else job.done + ADJACENT_S  # another log may have fractions of a second
-    near = _select_between(lines, floor(max(job.began, job.done - ADJACENT_S)), until)
+    until = job.done if job.done % 1 else job.done + ROUNDING_S  # another log may have fractions of a second
+    near = _select_between(lines, floor(max(job.began, job.done - ROUNDING_S)), until)
     end = job.step.proof
     is_end_cited = job.step.ts == job.done
     earlier = [line for line in near if not (is_end_cited and line.proof.source == end.source and line.proof > end)]
@@ -126,7 +126,7 @@ def _list_new_processes(
     lines: Sequence[LogLine], job: UnitJob, first_times: Mapping[Process, float]
 ) -> Iterator[Process]:
     """Yield the processes whose first message directly follows the beginning of a job."""
-    for line in _select_between(lines, job.began, job.began + ADJACENT_S):
+    for line in _select_between(lines, job.began, job.began + ROUNDING_S):
         if line.pid and first_times[line.program, line.pid] == line.ts:
             yield line.program, line.pid
 
@@ -141,15 +141,19 @@ def read_failed_start(store: Store, node: str, unit: str, at: float) -> list[Log
 
     These are systemd's own lines about the unit, and the lines of the processes that appeared during that start.
     """
-    steps = [step for step in read_unit_changes(store, node, at - NEAR_S, at + NEAR_S) if step.unit == unit]
+    steps = [
+        step
+        for step in read_unit_changes(store, node, at - UNIT_TO_FINDING_S, at + UNIT_TO_FINDING_S)
+        if step.unit == unit
+    ]
     failed = min((step.ts for step in steps if step.action == "failed"), key=lambda ts: abs(ts - at), default=None)
     if failed is None:
         return []
     began = max(
         (step.ts for step in steps if step.action in ("starting", "started") and step.ts <= failed), default=failed
     )
-    lines = read_lines(store, node, began - EARLIER_S, failed)
-    since = floor(max(began, failed - ADJACENT_S))  # another log may have whole seconds
+    lines = read_lines(store, node, began - OTHER_PROCESSES_S, failed)
+    since = floor(max(began, failed - ROUNDING_S))  # another log may have whole seconds
     older = {(line.program, line.pid) for line in lines if line.ts < floor(began)}
     last = [line for line in lines if line.ts >= since]
     return [line for line in reversed(last) if line.message.startswith(f"{unit}: ") or _is_new_output(line, older)]

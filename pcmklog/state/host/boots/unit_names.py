@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import lru_cache
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Event
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME, expand_specifiers, name_mount, name_template
 from pcmklog.state.host.boots.unit_order import read_unit_properties
@@ -66,7 +67,6 @@ from placed where kind in ('unit.stopped', 'unit.unmounted', 'unit.finished', 'u
   and not regexp_matches(label, $2)
 group by all
 """  # noqa: S608 - of constants
-SAME_JOB_S = 1.0  # between the messages with the name and the description, whose timestamps may be whole seconds
 
 Description = tuple[str | None, str, str]
 """A node, a description, and a unit that has this description on the node."""
@@ -166,7 +166,7 @@ def _list_descriptions(store: Store, labels: Collection[Row]) -> Iterator[Descri
     logged = [(row.node, *parse_label(row.label)) for row in labels]
     yield from ((node, description, unit) for node, unit, description in logged if unit)
     yield from _list_declared(store, [unit for _, unit, _ in logged])
-    for row in store.rows(NEIGHBOURS, SAME_JOB_S, OF_SESSION):
+    for row in store.rows(NEIGHBOURS, ROUNDING_S, OF_SESSION):
         unit, description = parse_label(row.label)
         if not unit and not description.startswith("target ") and (neighbour := _find_neighbour(row)):
             yield row.node, description, neighbour

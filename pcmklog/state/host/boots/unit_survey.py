@@ -11,10 +11,11 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import SHOWN_SETTING, split_shown_units
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.host.boots.shutdowns import SLACK_S, list_host_shutdowns
+from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_lines import attribute_lines
 from pcmklog.state.host.boots.unit_order import SHOWN_UNITS, list_unit_files
@@ -23,9 +24,8 @@ from pcmklog.state.host.collected.outputs import find_outputs, number_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Row, Store, once
 
-WINDOW_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
+UNIT_SURVEY_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
 EARLY_S = 3.0  # by which the first jobs of a boot may precede the line that shows the boot
-UNMOUNTED_S = 1.0  # from the end of a mount to that of the script that removed it
 NEAREST_PHASES = 2  # boots, and shutdowns, of the node itself
 ACTING = compile_lazily(r"Exec\w+|Where|Listen\w+|Environment")
 """The settings of a unit file that say what the unit does.  Others say what it needs."""
@@ -100,7 +100,7 @@ def _list_removed_mounts(jobs: Sequence[UnitJob]) -> Iterator[str]:
     stops = [job for job in jobs if job.step.action in ("stopping", "stopped")]
     services = [job for job in stops if not (job.mount_point or job.step.is_base_system)]
     for mount in stops:
-        is_during_stop = any(job.began < mount.done <= job.done <= mount.done + UNMOUNTED_S for job in services)
+        is_during_stop = any(job.began < mount.done <= job.done <= mount.done + ROUNDING_S for job in services)
         if mount.mount_point and mount.step.action == "stopped" and is_during_stop:
             yield mount.key
 
@@ -108,7 +108,7 @@ def _list_removed_mounts(jobs: Sequence[UnitJob]) -> Iterator[str]:
 def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[tuple[float, float]]:
     """Return the time ranges of a node that are read; none of them extends into the next boot or shutdown."""
     boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
-    shutdowns = [shutdown.began - SLACK_S for shutdown in list_host_shutdowns(store, node)]
+    shutdowns = [shutdown.began - SAME_MOMENT_S for shutdown in list_host_shutdowns(store, node)]
     count = NEAREST_PHASES if is_own else 1
     beginnings = [*_select_nearest(boots, at, count), *_select_nearest(shutdowns, at, count)]
     if is_own:
@@ -116,7 +116,7 @@ def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[t
     windows = []
     for since in beginnings:
         following = min((ts for ts in (*boots, *shutdowns) if ts > since + EARLY_S), default=inf)
-        windows.append((since, min(since + WINDOW_S, following)))
+        windows.append((since, min(since + UNIT_SURVEY_S, following)))
     return windows
 
 

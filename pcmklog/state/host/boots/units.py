@@ -15,6 +15,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Line
 from pcmklog.state.host.boots.unit_names import (
     CONTROLLED,
@@ -88,7 +89,6 @@ select distinct rtrim(coalesce(fields->>'target', (fields->>'description')[8:]),
 where kind = 'systemd.target_reached' or kind = 'unit.stopped' and starts_with(fields->>'description', 'target ')
 """,
 )
-SAME_FAILURE_S = 1.0
 
 
 class UnitChange(NamedTuple):
@@ -142,7 +142,7 @@ def stream_unit_changes(
         key = change.node, change.name
         if change.action != "failed":
             failed.pop(key, None)
-        elif key in failed and change.ts - failed[key] <= SAME_FAILURE_S:  # of the unit, and then of its job
+        elif key in failed and change.ts - failed[key] <= ROUNDING_S:  # of the unit, and then of its job
             continue
         else:
             failed[key] = change.ts

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from hashlib import sha256
 from math import inf
 
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.database.once import once, once_per_bundle
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.state.host.changes import ansible, chef, cloud_init, history, puppet, salt
@@ -13,7 +14,6 @@ from pcmklog.state.host.changes.logins import read_logins, select_login_chunks
 from pcmklog.state.host.changes.records import find_records
 from pcmklog.store import Store
 
-SAME_CHANGE_S = 2.0  # within which another file tells of the same one
 READERS = (
     (ansible.WORDS, ansible.read_ansible),
     (puppet.WORDS, puppet.read_puppet),
@@ -60,6 +60,6 @@ def _drop_copies(changes: Iterable[HostChange]) -> Iterator[HostChange]:
     for change in changes:
         key = change.node, change.tool, change.action, change.targets, change.command, change.detail, change.origin
         ts, source = seen.get(key, (-inf, 0))
-        if change.ts is None or source == change.proof.source or change.ts - ts > SAME_CHANGE_S:
+        if change.ts is None or source == change.proof.source or change.ts - ts > COPY_DELAY_S:
             seen[key] = change.ts or -inf, change.proof.source
             yield change

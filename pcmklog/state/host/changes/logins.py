@@ -20,6 +20,7 @@ from itertools import chain
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.files.markers import LOGIN_WORDS, Marker
 from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
@@ -33,8 +34,7 @@ from pcmklog.store import Row, Store, once
 ENDING_WORDS = (b"(su:session): session closed", b"(su-l:session): session closed", b"Removed session ")
 """They end the sessions of all users and agents too, so no chunk is marked for them."""
 MAX_CHUNKS, MARGIN_CHUNKS = 3, 1  # of one file: inside a time range, and on either side of it
-MARGIN_S = 86400.0
-SAME_SESSION_S = 2.0  # within which the lines of one begin are logged
+LOGIN_MARGIN_S = 86400.0  # around the range, in which the starts and ends of its sessions are searched for
 PID = r"(?:\[(?P<pid>\d+)\])?: "
 PAM = r"pam_unix\([\w-]+:session\): session "
 TERMINAL = r"(?:/dev/)?(?P<how>(?:pts|tty)\S+)"
@@ -78,9 +78,9 @@ def select_login_chunks(store: Store, since: float, until: float) -> tuple[froze
     places, busy = _find_busy_files(store)
     chosen, seen_until = set(places), inf
     for chunks in busy:
-        earlier = [one for one in chunks if since - MARGIN_S <= one.until < since][-MARGIN_CHUNKS:]
+        earlier = [one for one in chunks if since - LOGIN_MARGIN_S <= one.until < since][-MARGIN_CHUNKS:]
         inside = [one for one in chunks if one.until >= since and one.since <= until][-MAX_CHUNKS:]
-        later = [one for one in chunks if until < one.since <= until + MARGIN_S][:MARGIN_CHUNKS]
+        later = [one for one in chunks if until < one.since <= until + LOGIN_MARGIN_S][:MARGIN_CHUNKS]
         chosen.update(map(get_place, (*earlier, *inside, *later)))
         seen_until = min([seen_until, *(one.until for one in (inside + later)[-1:] if one is not chunks[-1])])
     return frozenset(chosen), max(seen_until, until)
@@ -124,14 +124,14 @@ def _pair(hits: Iterable[Hit]) -> list[_Session]:
     for hit in sorted(hits, key=lambda hit: (hit.ts, hit.proof)):
         if begun := _parse_begin(hit):
             known = latest.get(begun.keys[0])
-            if known is None or hit.ts - known.begin > SAME_SESSION_S:
+            if known is None or hit.ts - known.begin > SAME_MOMENT_S:
                 sessions.append(begun)
                 latest.update(dict.fromkeys(begun.keys, begun))
         elif ended := _match(ENDS, hit):
             for session in filter(None, map(latest.get, _list_keys(hit, *ended))):
                 session.end = coalesce(session.end, hit.ts)
     told = {
-        (session.change.node, session.begin // SAME_SESSION_S + step)
+        (session.change.node, session.begin // SAME_MOMENT_S + step)
         for session in sessions
         if session.kind != "logind"
         for step in (-1, 0, 1)
@@ -139,7 +139,7 @@ def _pair(hits: Iterable[Hit]) -> list[_Session]:
     return [
         session
         for session in sessions
-        if session.kind != "logind" or (session.change.node, session.begin // SAME_SESSION_S) not in told
+        if session.kind != "logind" or (session.change.node, session.begin // SAME_MOMENT_S) not in told
     ]
 
 

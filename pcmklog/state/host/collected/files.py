@@ -2,7 +2,7 @@
 
 from math import inf
 
-from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.common.windows import DAY_S
 from pcmklog.state.hana.own_view import HANA_OUTPUT
 from pcmklog.state.host.boots import machine_history
 from pcmklog.state.host.collected.outputs import find_outputs

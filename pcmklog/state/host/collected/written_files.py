@@ -12,7 +12,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
 MANY = 12  # files of a node in one minute, from which on an installer or a copy wrote them
-COLLECTING_S = 5.0  # before the end of the logs
+COLLECTOR_WRITES_S = 5.0  # before the end of the logs, in which the collector itself writes files
 
 
 class WrittenFile(NamedTuple):
@@ -39,7 +39,9 @@ def list_written_files(store: Store) -> list[WrittenFile]:
         for node, row in copies.items():
             if row.mtime and node in spans and not is_section(row):
                 files[path, node] = WrittenFile(path, node, row.mtime - offsets.get(node, 0.0), Line(row.id, 1))
-    inside = [file for file in files.values() if spans[file.node][0] < file.ts < spans[file.node][1] - COLLECTING_S]
+    inside = [
+        file for file in files.values() if spans[file.node][0] < file.ts < spans[file.node][1] - COLLECTOR_WRITES_S
+    ]
     counts = Counter((file.node, file.ts // 60) for file in inside)
     kept = (file for file in inside if counts[file.node, file.ts // 60] < MANY and not OWN_FILE.search(file.path))
     return sorted(kept, key=lambda file: file.ts)

@@ -8,8 +8,8 @@ from itertools import pairwise, takewhile
 from math import inf, nan
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.parsers.software.facts import list_software
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.commands.copies import list_copies
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.mounts import parse_mount

@@ -13,9 +13,10 @@ from typing import NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import BOOT_S
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects
-from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.commands.effects import list_commands
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.commands.options import Call

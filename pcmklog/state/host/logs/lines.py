@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter
 
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import clean_block
@@ -18,7 +19,6 @@ __all__ = ["LogLine", "add_earlier_lines", "read_line_at", "read_lines"]
 MAX_LINES = 10_000
 """Of a file with more lines in the time range, the last ones are returned."""
 CACHED_RANGES, CACHED_LINES = 32, 50_000  # many moves of the diagnosis ask for the same range
-SAME_LINE_S = 2.0  # within which the same message in another file is the same line
 
 
 def read_lines(  # noqa: PLR0913 - the last three narrow the range
@@ -124,6 +124,6 @@ def _drop_copies(lines: Iterable[LogLine]) -> Iterator[LogLine]:
     seen: dict[tuple[str | None, str], LogLine] = {}
     for line in lines:
         earlier = seen.get(key := (line.node, line.message))
-        if earlier is None or earlier.file == line.file or line.ts - earlier.ts > SAME_LINE_S:
+        if earlier is None or earlier.file == line.file or line.ts - earlier.ts > COPY_DELAY_S:
             seen[key] = line
             yield line

@@ -4,12 +4,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.time.node_clock import NodeClock
-from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
+from pcmklog.parsers.timestamps.finder import Timestamp
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.store import Query, Row, Store, once
 
-NEAR_S = 15.0  # to an operation, within which a line of a service goes with it
+SERVICE_LINE_S = 15.0  # to an operation, within which a line of a service goes with it
 OPERATIONS = Query(
     requires="resource.* | executor.*",
     sql="""

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import BOOT_S
 from pcmklog.database.rawtext import decompress_original
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.node_clock import get_clock
@@ -17,7 +18,6 @@ from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.store import Row, Store, once
 
-BOOT_S = 120.0  # after the first sign of a boot, in which the programs of a node begin to log
 NEAR_LINES = 20  # from a run, in which a timestamp is looked for
 
 

@@ -6,10 +6,10 @@ from itertools import pairwise
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import AFTERMATH_S, DAY_S, LONGEST_BOOT_S, SAME_MOMENT_S
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -20,12 +20,10 @@ if TYPE_CHECKING:
     from pcmklog.state.host.logs.shapes import ShapeHistory
 
 MIN_REPEATS = 3  # days, runs or lines
-STEADY_S = 45.0  # the shortest time in which lines can come steadily
-MIN_PAUSE_S = 30.0  # between the runs of a job; systemd restarts a unit faster
+MIN_STEADY_LINES_S = 45.0  # the shortest time in which lines can come steadily
+MIN_JOB_PAUSE_S = 30.0  # between the runs of a job; systemd restarts a unit faster
 LATE_INTERVALS = 5  # after the begin of its log, from which on a shape has a begin of its own
-BEFORE_FAULT_S, SETTLING_S = 10.0, 300.0  # in which a line and a fault may belong together
-LONGEST_BOOT_S = 1800.0  # up to the start of the cluster software
-SLACK_S = 2.0
+BEFORE_FAULT_S = 10.0  # before a fault, in which a line may belong to the fault
 ERRORS = """
 select e.id, e.node, e.ts, e.daemon || regexp_replace(left(e.text, 400), '0x[0-9a-fA-F]+|[0-9]+', '#', 'g') as words
 from event e join daemon d on d.name = e.daemon
@@ -50,24 +48,24 @@ class Routine(NamedTuple):
 
     def is_steady(self, history: ShapeHistory) -> Fact:
         """Answer whether a shape has come again and again since its log began."""
-        is_lasting = history.lines >= MIN_REPEATS and self.until - history.first_ts >= STEADY_S
-        is_unbroken = STEADY_S <= history.last_ts - history.first_ts < (history.quiet_days + 1.5) * DAY_S
-        return self._answer(STEADY_S, is_shown=is_lasting and is_unbroken and not self._begins_late(history))
+        is_lasting = history.lines >= MIN_REPEATS and self.until - history.first_ts >= MIN_STEADY_LINES_S
+        is_unbroken = MIN_STEADY_LINES_S <= history.last_ts - history.first_ts < (history.quiet_days + 1.5) * DAY_S
+        return self._answer(MIN_STEADY_LINES_S, is_shown=is_lasting and is_unbroken and not self._begins_late(history))
 
     def is_recurring(self, times: Sequence[float]) -> Fact:
         """Answer whether it came in several separate runs, and did not begin to at the time of a fault."""
-        if has_time_between(self.faults, times[0] - SETTLING_S, times[0] + BEFORE_FAULT_S):
+        if has_time_between(self.faults, times[0] - AFTERMATH_S, times[0] + BEFORE_FAULT_S):
             return Fact.no()
-        runs = 1 + sum(later - earlier >= MIN_PAUSE_S for earlier, later in pairwise(times))
-        return self._answer(MIN_REPEATS * MIN_PAUSE_S, is_shown=runs >= MIN_REPEATS)
+        runs = 1 + sum(later - earlier >= MIN_JOB_PAUSE_S for earlier, later in pairwise(times))
+        return self._answer(MIN_REPEATS * MIN_JOB_PAUSE_S, is_shown=runs >= MIN_REPEATS)
 
     def is_common(self, lines: int, nodes: int) -> Fact:
         """Answer whether a shape came more than a few times, or on several nodes."""
-        return self._answer(STEADY_S, is_shown=lines > MIN_REPEATS or nodes > 1)
+        return self._answer(MIN_STEADY_LINES_S, is_shown=lines > MIN_REPEATS or nodes > 1)
 
     def is_usual_at_boot(self, complete: Collection[tuple[float, float]]) -> Fact:
         """Answer whether it came in several complete boots or shutdowns, or in one that no fault followed."""
-        went_well = (not has_time_between(self.faults, since, until + SETTLING_S) for since, until in complete)
+        went_well = (not has_time_between(self.faults, since, until + AFTERMATH_S) for since, until in complete)
         return Fact.yes() if len(complete) > 1 or any(went_well) else UNKNOWN
 
     def is_in_good_runs(self, shape: str, program: str) -> Fact:
@@ -123,7 +121,7 @@ def find_boot_routine(store: Store, routine: Routine) -> Iterator[int]:
         if phase := _find_boot(store, error, own) or _find_shutdown(store, error, own):
             found[phase.kind, error.words].append((error, phase))
     for alike in found.values():
-        complete = {phase: (error.ts - SLACK_S, phase.until) for error, phase in alike if phase.is_complete}
+        complete = {phase: (error.ts - SAME_MOMENT_S, phase.until) for error, phase in alike if phase.is_complete}
         if routine.is_usual_at_boot(complete.values()).is_yes:
             yield from (error.id for error, _ in alike)
 
@@ -131,12 +129,12 @@ def find_boot_routine(store: Store, routine: Routine) -> Iterator[int]:
 def _find_boot(store: Store, error: Row, sequences: Sequence[Row]) -> _Phase | None:
     """Return the boot in which an error came before the start of the cluster software."""
     spans = list_boot_spans(store, error.node, error.ts - LONGEST_BOOT_S, error.ts + LONGEST_BOOT_S)
-    began = max((one.began for one in spans if one.began - SLACK_S <= error.ts <= one.ended), default=None)
+    began = max((one.began for one in spans if one.began - SAME_MOMENT_S <= error.ts <= one.ended), default=None)
     if began is None:
         return None
     startups = (row for row in sequences if row.kind == "startup" and began <= row.began <= began + LONGEST_BOOT_S)
     startup = min(startups, key=lambda row: row.began, default=None)
-    if startup is None or _has_boot_between(spans, error.ts + SLACK_S, startup.began):
+    if startup is None or _has_boot_between(spans, error.ts + SAME_MOMENT_S, startup.began):
         return _Phase("boot", error.node, error.ts, is_complete=False)
     if startup.began < error.ts:
         return None

@@ -8,6 +8,7 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
+from pcmklog.common.windows import DAY_S
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.command_lines import KnownLines
@@ -18,7 +19,6 @@ from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, is_u
 from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.sorting import STAMPED
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.store import Row, Store, once
 
 MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned

@@ -21,7 +21,7 @@ from pcmklog.model import STATUS_FORMAT, Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
 from pcmklog.state.host.logs.programs import name_program
-from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, may_be_ambiguous
+from pcmklog.state.host.logs.readings import SERVICE_LINE_S, choose_order, choose_zones, may_be_ambiguous
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
 from pcmklog.store import Row, Store, once
@@ -248,7 +248,7 @@ def _settle_clock(store: Store, log: ServiceLog) -> ServiceLog:
 
     def count_lines(clock: NodeClock, times: Sequence[float]) -> int:
         trial = ServiceLog(log.source, log.lines, clock)
-        return sum(trial.has_lines(store, at - NEAR_S, at + NEAR_S) for at in times)
+        return sum(trial.has_lines(store, at - SERVICE_LINE_S, at + SERVICE_LINE_S) for at in times)
 
     pages = sorted({*log.pages[:: len(log.pages) // SAMPLED_PAGES + 1], log.pages[-1]})
     texts = [text for page in pages for text in log.read_text(store, page)]

@@ -5,6 +5,7 @@ from math import isnan
 
 import numpy as np
 
+from pcmklog.common.windows import DAY_S
 from pcmklog.database.rawtext import read_texts
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
@@ -15,7 +16,7 @@ from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, make_readable
 from pcmklog.model import ShapeRow
 from pcmklog.parsers.chain import clean_if_marked
-from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
+from pcmklog.parsers.timestamps.finder import Timestamp
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Query, Row, Store, once

@@ -17,13 +17,15 @@ SYSTEM_TIME = compile_lazily(r"System time *: (\d{1,12}\.\d+) seconds (?:fast|sl
 NUMBER = r"-?\d\.\d+e[+-]\d\d"
 # The offset, the leap status (`?` if not synchronised), and the correction that is still to be made.
 LOG_ENTRY = compile_lazily(rf"(\S+ \S+) +(?:\S+ +){{4}}({NUMBER}) [N+-] +\d+ +{NUMBER} +({NUMBER})")
-NEAR_S = 1100.0  # by default chrony measures at least every 1024 s
+CHRONY_POLL_S = 1100.0  # by default chrony measures at least every 1024 s
 NORMAL_BELOW_S, ABNORMAL_FROM_S = 0.1, 1.0
 
 
 def measure_clock(store: Store, node: str, since: float, until: float) -> Iterator[Measurement]:
     """Yield the largest error that chrony measured in or next to a time range."""
-    near = [one for one in _read_errors(store).get(node, ()) if since - NEAR_S <= one[1] <= until + NEAR_S]
+    near = [
+        one for one in _read_errors(store).get(node, ()) if since - CHRONY_POLL_S <= one[1] <= until + CHRONY_POLL_S
+    ]
     if near:
         error, at, proof = max(near)
         when = words.clock(at, store.zone)

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from pcmklog import words
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
-from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs
 from pcmklog.state.host.measurements.measurement import Measurement
 from pcmklog.store import Row, Store, once

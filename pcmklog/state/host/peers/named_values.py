@@ -16,7 +16,9 @@ where stage in ('exit', 'result', 'confirmation') and ts is not null
 group by node, floor(ts / 60) order by since desc, node limit ?
 """
 MAX_FAILURES = 12  # minutes with failures, the latest
-BEFORE_S, BEFORE_TIMEOUT_S, AFTER_S = 60.0, 300.0, 2.0
+AFTER_S = 2.0
+VALUE_BEFORE_TIMEOUT_S = 300.0  # the same for an operation that timed out, which began longer ago
+VALUE_BEFORE_FAILURE_S = 60.0  # before a failure, in which its program can name a value
 ERROR = compile_lazily(
     rf"{ERROR_WORDS}|error|fatal|emerg|fail|unable|unknown|unrecogni|unsupported|illegal|\bbad\b|\bnot\b"
 )
@@ -43,7 +45,7 @@ def _list_hosts(store: Store) -> frozenset[str]:
 def _list_error_words(store: Store) -> frozenset[str]:
     lines: list[LogLine] = []
     for row in store.rows(FAILURES, MAX_FAILURES):
-        since = row.since - (BEFORE_TIMEOUT_S if row.timed_out else BEFORE_S)
+        since = row.since - (VALUE_BEFORE_TIMEOUT_S if row.timed_out else VALUE_BEFORE_FAILURE_S)
         lines += read_lines(store, row.node, since, row.until + AFTER_S)
     distinct = {(line.level, line.message): line for line in lines}.values()
     return frozenset(word.rstrip(".") for line in filter(_is_error, distinct) for word in WORD.findall(line.message))

@@ -8,13 +8,13 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import BOOT_S
 from pcmklog.model import Event
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.onset import Onset
 from pcmklog.store import Store
 
 UPTIME = compile_lazily(r"\[ *(\d{1,9}\.\d+)\]")
-LOGGING_S = 120.0  # from a boot until its first line gets a time
 DRIFT = 0.001  # of the kernel's counter, which no time server corrects
 
 
@@ -40,6 +40,6 @@ def match_uptime(uptime: float, boots: Sequence[float], losses: Sequence[tuple[f
     for earliest, latest in losses:
         if (boot := max((ts for ts in boots if ts < earliest), default=None)) is not None:
             errors.append((max(earliest - boot - uptime, boot + uptime - latest, 0.0), earliest))
-    if errors and min(errors)[0] <= LOGGING_S + DRIFT * uptime:
+    if errors and min(errors)[0] <= BOOT_S + DRIFT * uptime:
         return Placement(min(errors)[1])
     return Placement(is_unrelated=bool(losses) and len(errors) == len(losses))

@@ -15,6 +15,7 @@ from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
@@ -24,7 +25,7 @@ from pcmklog.store import Store
 UPTIME = compile_lazily(r"^\[ *\d+\.\d+\] ?(?:\[ *[TC]\d+\] ?)?")
 PAGES = compile_lazily(r"(\d{1,15}) pages (RAM|reserved)$")
 ROW = compile_lazily(r"\[ *(pid|\d{1,9}) *\] +(.+)")
-REPORT_S, SLACK_S = 30.0, 2.0  # that the kernel's report may take before the kill, and another log after it
+OOM_REPORT_S = 30.0  # that the kernel's report may take before the kill
 NAME_LENGTH = 15  # to which the kernel cuts the name of a program
 JOB_SHARE = 0.1  # of the memory, below which a job is too small to be blamed
 LARGE_SHARE = 0.3  # the same for any other program
@@ -52,9 +53,9 @@ class Holder(NamedTuple):
 
 def read_holders(store: Store, node: str, killed: float) -> list[Holder]:
     """Return who held memory at the time of a kill, the largest first; nobody if the logs lack the table."""
-    lines = read_lines(store, node, killed - REPORT_S, killed + SLACK_S)
+    lines = read_lines(store, node, killed - OOM_REPORT_S, killed + SAME_MOMENT_S)
     tasks = parse_tasks((line.message, line.proof) for line in lines if line.program == "kernel")
-    runs = [run for run in read_job_runs(store, killed - SLACK_S, killed) if run.node == node] if tasks else []
+    runs = [run for run in read_job_runs(store, killed - SAME_MOMENT_S, killed) if run.node == node] if tasks else []
     return list_holders(tasks, {run: _read_pid(store, run) for run in runs})
 
 

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import BASELINE_S, BURST_GAP_S, PEER_DISCOVERY_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
@@ -22,13 +23,9 @@ if TYPE_CHECKING:
 Extent = Literal["machine", "all-silent", "corosync-alone", ""]
 """What stood still.  With `all-silent` no program logged, on a node that is often so quiet; empty if unknown."""
 
-EPISODE_S = 60.0
 GROWING = 3  # pauses in a row that are one pause counted up
 THRESHOLD_SHARE, LOOK_SHARE = 0.8, 1 / 3  # of the token timeout
 REFORM_SHARE = 2.2  # ... in which a new membership forms: that timeout and the default one of consensus
-RELINK_S = 30.0  # in which a node that woke has its links again
-SLACK_S = 2.0  # by which a line may be logged late
-USUAL_S = 600.0  # before a pause, which show how quiet the node is
 RARE_SHARE = 0.1  # of that time, which silences as long as the pause may take up
 MIN_COMPARED = 5  # lengths of the pause that those lines have to span
 MAX_SEARCHED = 20  # of so many long pauses, the latest, the lines of all programs are read
@@ -54,7 +51,7 @@ class Pause(NamedTuple):
         if self.ended is None or self.token_s is None or self.is_short:
             return False
         timed_out, reformed = self.ended - self.seconds + self.token_s, self.ended + REFORM_SHARE * self.token_s
-        return timed_out - SLACK_S <= lost <= reformed + SLACK_S and back <= reformed + RELINK_S
+        return timed_out - SAME_MOMENT_S <= lost <= reformed + SAME_MOMENT_S and back <= reformed + PEER_DISCOVERY_S
 
 
 @once_per_bundle
@@ -63,7 +60,7 @@ def find_pauses(store: Store) -> list[Pause]:
     # From 2.3 on `Process pause detected` stands beside `not scheduled`, which says the same better.
     new = {row.name for row in store.table("node") if row.corosync is not None and not row.corosync.startswith("1.")}
     events = fill_in_times(store.events("totem.not_scheduled", "totem.paused"))
-    episodes = group_episodes((one for one in events if one.kind != "totem.paused" or one.node not in new), EPISODE_S)
+    episodes = group_episodes((one for one in events if one.kind != "totem.paused" or one.node not in new), BURST_GAP_S)
     pauses = [
         _measure_pause(store, node, group)
         for node, group in episodes
@@ -92,7 +89,7 @@ def _read_extent(store: Store, pause: Pause) -> Extent:
 
     if pause.ended is None or is_excerpt(store):
         return ""
-    lines = read_lines(store, pause.node, pause.ended - pause.seconds - USUAL_S, pause.ended + SLACK_S)
+    lines = read_lines(store, pause.node, pause.ended - pause.seconds - BASELINE_S, pause.ended + SAME_MOMENT_S)
     return judge_extent(pause, [line for line in lines if line.node == pause.node])
 
 
@@ -100,9 +97,9 @@ def judge_extent(pause: Pause, lines: Sequence[LogLine]) -> Extent:
     """Return what stood still, from the node's lines up to the end of a pause."""
     if pause.ended is None or pause.token_s is None:
         return ""
-    since = pause.ended - pause.seconds + pause.token_s * LOOK_SHARE + SLACK_S
+    since = pause.ended - pause.seconds + pause.token_s * LOOK_SHARE + SAME_MOMENT_S
     woke = min([pause.ended, *(line.ts for line in lines if line.program == "corosync" and line.ts > since)])
-    if (length := woke - SLACK_S - since) < SLACK_S:
+    if (length := woke - SAME_MOMENT_S - since) < SAME_MOMENT_S:
         return ""
     if programs := {line.program for line in lines if since < line.ts < since + length}:
         return "" if programs == {"kernel"} else "corosync-alone"

@@ -1,8 +1,10 @@
 """Whether a node that fell silent left anything that may say why."""
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LOSS_DETECTION_S
 from pcmklog.model import Finding
 from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.membership.reported_losses import LOCAL_LOSS_REPORTS_S
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.store import Store
@@ -19,9 +21,7 @@ DRASTIC = compile_lazily(
     r"|COMMAND=(?!/(?:usr/)?s?bin/)|COMMAND=\S*/(?:ba)?sh\b|Accepted \S+ for root\b"
 )
 """What can end a machine at once; a site's script and root's shell can do anything."""
-BEFORE_S = 120.0  # before a loss, in which a trace counts
-LAST_S = 15.0  # the same for a command, and for any line of the kernel
-SAME_LOSS_S = 3.0
+LAST_TRACE_S = 15.0  # before a loss, in which a command or any line of the kernel counts as a trace
 
 
 def has_left_nothing(store: Store, fault: Finding) -> bool:
@@ -30,12 +30,12 @@ def has_left_nothing(store: Store, fault: Finding) -> bool:
     if at is None or fault.resources or fault.daemon:
         return False
     onsets = (one.onset for one in find_node_losses(store) if one.node == node and one.onset)
-    onset = next((one for one in onsets if abs((one.earliest or one.ts) - (at or 0.0)) <= SAME_LOSS_S), None)
+    onset = next((one for one in onsets if abs((one.earliest or one.ts) - (at or 0.0)) <= LOCAL_LOSS_REPORTS_S), None)
     if onset is None or onset.sign == "fencing":
         return False
     times = [event.ts for event in store.events(*TRACES, node=node)]
     times += (pause.ended for pause in find_pauses(store) if pause.node == node and not pause.is_short)
-    if any(ts is None or at - BEFORE_S <= ts <= onset.latest for ts in times):
+    if any(ts is None or at - LOSS_DETECTION_S <= ts <= onset.latest for ts in times):
         return False
-    last = read_lines(store, node, at - LAST_S, at + SAME_LOSS_S)
+    last = read_lines(store, node, at - LAST_TRACE_S, at + LOCAL_LOSS_REPORTS_S)
     return not any(line.program == "kernel" or DRASTIC.search(line.message) for line in last)

@@ -13,13 +13,15 @@ KINDS = (
     "sbd.servant_outdated", "sbd.servant_healthy", "sbd.disk_failed", "sbd.majority_lost", "sbd.latency",
     "sbd.message_received", "sbd.reset_requested", "sbd.watchdog_used",
 )  # fmt: skip
-BEFORE_S = 300.0  # from the loss of a disk to the reset
+DISK_LOSS_TO_RESET_S = 300.0  # from the loss of a disk to the reset
 OFF = ("no", "n", "false", "off", "0")
 
 
 def find_disk_loss(store: Store, node: str, reset: float) -> Event | None:
     """Return the line with which sbd lost the disk for whose lack the node was reset."""
-    return select_disk_loss([one for one in store.events(*KINDS, node=node) if 0 <= reset - (one.ts or 0) <= BEFORE_S])
+    return select_disk_loss(
+        [one for one in store.events(*KINDS, node=node) if 0 <= reset - (one.ts or 0) <= DISK_LOSS_TO_RESET_S]
+    )
 
 
 def select_disk_loss(events: Sequence[Event]) -> Event | None:

@@ -8,7 +8,7 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.config_files import list_nodes
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.deviations.order import make_end_of_maintenance
-from pcmklog.state.procedures.model import SETTLING_S, Misstep
+from pcmklog.state.procedures.model import STEP_REACTION_S, Misstep
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.corosync_files import map_last_files
 from pcmklog.words import list_first, listing
@@ -43,7 +43,7 @@ def find_old_values(inspection: Inspection) -> Iterator[Misstep]:
     before = load_cib_before(store, work.steps[0].ts)
     if before is None or after is None or not inspection.is_last_with("old-values"):
         return
-    others = (change for change in read_changes(store) if not work.began <= change.ts <= work.ended + SETTLING_S)
+    others = (change for change in read_changes(store) if not work.began <= change.ts <= work.ended + STEP_REACTION_S)
     meant = {
         (value.owner, value.name)
         for change in others

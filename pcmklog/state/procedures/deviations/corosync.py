@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.membership.isolation import find_isolation
@@ -11,7 +12,7 @@ from pcmklog.state.membership.unreadable_packets import list_packets_of_other_ke
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.model import STEP_REACTION_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync import list_new_encryption, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
@@ -28,7 +29,7 @@ from pcmklog.store import Store
 from pcmklog.words import listing
 
 COROSYNC_LOG = compile_lazily(r"(?:corosync|syslog|messages|journal|daemon)[^/]*$")
-CONNECTING_S = 10.0  # from the start of corosync-qdevice to the end of its first attempt
+QDEVICE_CONNECT_S = 10.0  # from the start of corosync-qdevice to the end of its first attempt
 
 
 def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
@@ -134,7 +135,7 @@ def find_early_reload(inspection: Inspection) -> Iterator[Misstep]:
 def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
     """Return whether a node last set up other links than its file has."""
     events = [*store.events("totem.link_configured", node=node)]
-    last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SLACK_S}
+    last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SAME_MOMENT_S}
     links = list_links(version.file)
     return bool(last and links) and last != links and _is_running(store, node)
 
@@ -145,7 +146,7 @@ def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
     own = [log for log in logs if COROSYNC_LOG.search(log.path)]
     first = min((log.first_ts or inf for log in own), default=inf)
     last = max((log.last_ts or -inf for log in own), default=-inf)
-    if not first - SETTLING_S <= written <= last or find_coverage(store).list_gaps(node, written):
+    if not first - STEP_REACTION_S <= written <= last or find_coverage(store).list_gaps(node, written):
         return False
     run = find_last_run(store, node, MESSAGING, inf)
     loads = [event.ts or inf for reload in list_reloads(store) for event in reload.requests]
@@ -156,7 +157,7 @@ def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
     """Yield that a node was taken out of the nodelist while it ran."""
     if (reload := _find_reload(inspection)) is None:
         return
-    removed = {mark.node for mark in inspection.work.marks if abs(mark.ts - reload.ts) <= SLACK_S}
+    removed = {mark.node for mark in inspection.work.marks if abs(mark.ts - reload.ts) <= SAME_MOMENT_S}
     for event in (event for own in list_reloads(inspection.store) if own.ts == reload.ts for event in own.requests):
         if event.node in removed:
             is_open = _is_running(inspection.store, event.node)
@@ -184,7 +185,8 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     if keys[0].command and not inspection.work.select("all-stopped"):
         return  # the command itself is the cause on its node
     proof = next(
-        (event.id for event in list_packets_of_other_key(store) if (event.ts or 0.0) >= keys[0].ts - SETTLING_S), None
+        (event.id for event in list_packets_of_other_key(store) if (event.ts or 0.0) >= keys[0].ts - STEP_REACTION_S),
+        None,
     )
     members = sorted(node.name for node in store.table("node") if node.name not in inspection.removed)
     alone = [node for node in members if find_isolation(store, node, inf)]
@@ -193,7 +195,7 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     others = [node for node in members if node not in alone] or [alone.pop(0)]
     if alone:
         values = {"node": listing(alone), "working node": others[0], "others": listing(others)}
-        yield Misstep("started-with-other-key", keys[0].ts - SETTLING_S, proof, values, targets=(*alone,))
+        yield Misstep("started-with-other-key", keys[0].ts - STEP_REACTION_S, proof, values, targets=(*alone,))
 
 
 def find_silent_device(inspection: Inspection) -> Iterator[Misstep]:
@@ -202,6 +204,6 @@ def find_silent_device(inspection: Inspection) -> Iterator[Misstep]:
     started = min((event.ts for event in list_device_events(store) if event.ts and event.ts >= began), default=inf)
     failures = [event for event in store.events("qdevice.connect_failed") if (event.ts or -inf) >= began]
     first, last = (failures[0].ts or inf, failures[-1].ts or -inf) if failures else (inf, -inf)
-    if first - started <= CONNECTING_S < last - first:
-        is_open = last >= (find_coverage(store).find_end() or inf) - SETTLING_S
+    if first - started <= QDEVICE_CONNECT_S < last - first:
+        is_open = last >= (find_coverage(store).find_end() or inf) - STEP_REACTION_S
         yield Misstep("device-not-reached", first, failures[0].id, {"node": failures[0].node or ""}, is_open=is_open)

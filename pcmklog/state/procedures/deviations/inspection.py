@@ -5,9 +5,10 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.state.placement.history import Input, find_input, load_cib
-from pcmklog.state.procedures.model import SLACK_S, Work, WorkStep
+from pcmklog.state.procedures.model import Work, WorkStep
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -41,7 +42,7 @@ class Inspection:
     @cached_property
     def _newest(self) -> Input | None:
         newest = find_input(self.store)
-        return newest if newest and (newest.ts or 0.0) >= self.work.marks[0].ts - SLACK_S else None
+        return newest if newest and (newest.ts or 0.0) >= self.work.marks[0].ts - SAME_MOMENT_S else None
 
     @cached_property
     def last_cib(self) -> Cib | None:

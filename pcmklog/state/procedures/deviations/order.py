@@ -3,10 +3,11 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
-from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.model import MAINTENANCES, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command
 from pcmklog.state.procedures.witnesses.nodes import group_parent_runs
 from pcmklog.state.releases.compatibility import shorten_release
@@ -72,7 +73,7 @@ def find_overlap(inspection: Inspection) -> Iterator[Misstep]:
     holds = [step for step in inspection.list_steps("standby", "stop") if step.node in members]
     for step in inspection.work.select("standby", "stop"):
         others = [
-            hold for hold in holds if hold.node != step.node and hold.ts < step.ts - SLACK_S < (hold.until or inf)
+            hold for hold in holds if hold.node != step.node and hold.ts < step.ts - SAME_MOMENT_S < (hold.until or inf)
         ]
         stopped = {hold.node for hold in (step, *others) if hold.kind == "stop"}
         lacks_votes = step.kind == "stop" and len(stopped) > 1 and 2 * len(stopped) >= len(members)
@@ -106,7 +107,7 @@ def find_idle_nodes(inspection: Inspection) -> Iterator[Misstep]:
     store = inspection.store
     for step in inspection.work.select("node-added", "fence"):
         run = find_last_run(store, step.node, MESSAGING, inf)
-        is_running = run and run.how != "failed" and (run.began or -inf) >= inspection.work.began - SLACK_S
+        is_running = run and run.how != "failed" and (run.began or -inf) >= inspection.work.began - SAME_MOMENT_S
         has_joined = any(step.node in row.members and (row.ts or -inf) >= step.ts for row in store.table("membership"))
         if step.until in (None, inf) and not (is_running or has_joined):
             yield Misstep("not-started", step.ts, step.proof, {"node": step.node})

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.windows import JOIN_S
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.values import RESOURCES
-from pcmklog.state.procedures.model import SETTLING_S, WorkStep
+from pcmklog.state.procedures.model import STEP_REACTION_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import (
-    STARTUP_S,
     is_first_configuration,
     load_cib_before,
     map_updates,
@@ -53,7 +53,7 @@ def list_cib_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkSte
 
 def _is_part_of_creation(step: WorkStep, structure: Sequence[WorkStep]) -> bool:
     created = (other.ts for other in structure if (other.kind, other.subject) == ("created", step.subject))
-    return step.kind == "regrouped" and any(0 <= step.ts - at <= SETTLING_S for at in created)
+    return step.kind == "regrouped" and any(0 <= step.ts - at <= STEP_REACTION_S for at in created)
 
 
 def _list_restructurings(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
@@ -97,4 +97,4 @@ def _list_watchdog_changes(store: Store, node_steps: Sequence[WorkStep]) -> Iter
     for change in read_changes(store) if starts else ():
         for value in (value for value in change.values if value.name == "have-watchdog" and value.old and value.new):
             kind = "sbd-enabled" if parse_bool(value.new or "") else "sbd-disabled"
-            yield from (WorkStep(at, kind, change.proof) for at in starts if 0 <= change.ts - at <= STARTUP_S)
+            yield from (WorkStep(at, kind, change.proof) for at in starts if 0 <= change.ts - at <= JOIN_S)

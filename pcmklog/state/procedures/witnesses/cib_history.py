@@ -3,11 +3,12 @@
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.placement.history import list_inputs, load_cib
-from pcmklog.state.procedures.model import SLACK_S, WorkStep
+from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.store import Store
@@ -16,7 +17,6 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
 FIRST_CONFIGURATION_S = 600.0
-STARTUP_S = 120.0  # from the start of the first node to the first run of the scheduler
 
 
 def load_cib_before(store: Store, at: float) -> Cib | None:
@@ -44,4 +44,4 @@ def is_first_configuration(store: Store, step: WorkStep) -> bool:
     if step.kind not in ("created", "replaced") or step.ts - date_first_start(store) > FIRST_CONFIGURATION_S:
         return False
     services = {name for name, service in index_services(store).items() if service.form not in NO_SERVICES}
-    return not any(run.resource in services and run.first_seen < step.ts - SLACK_S for run in list_runs(store))
+    return not any(run.resource in services and run.first_seen < step.ts - SAME_MOMENT_S for run in list_runs(store))

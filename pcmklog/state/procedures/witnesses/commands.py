@@ -4,13 +4,13 @@ import re
 from bisect import bisect_left, bisect_right
 from operator import attrgetter
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, SAME_MOMENT_S
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.procedures.model import SLACK_S, WorkStep, load_step_kinds
+from pcmklog.state.procedures.model import WorkStep, load_step_kinds
 from pcmklog.store import Store
 
-COMMAND_S = 30.0  # from the end of a command, or from its begin if that is not logged, to its effect
 SLOWEST_S = 600.0  # that a command takes which works on all nodes
 LOCAL_KINDS = ("stop", "reboot", "standby", "by-hand")  # whose commands are for the own node, or one that they name
 
@@ -34,8 +34,10 @@ def add_command(store: Store, step: WorkStep) -> WorkStep:
     """Return a step with the last command that asked for it; that of a person counts before what it made pcsd run."""
     if step.command:
         return step
-    earlier = list_commands(store, step.kind, step.ts - SLOWEST_S, step.ts + SLACK_S)
-    own = [typed for typed in earlier if step.ts <= (typed.until or typed.ts) + COMMAND_S and _is_for(typed, step)]
+    earlier = list_commands(store, step.kind, step.ts - SLOWEST_S, step.ts + SAME_MOMENT_S)
+    own = [
+        typed for typed in earlier if step.ts <= (typed.until or typed.ts) + COMMAND_EFFECT_S and _is_for(typed, step)
+    ]
     return step._replace(
         command=max(own, key=lambda typed: (typed.ts <= step.ts, typed.user != "pcsd", typed.ts), default=None)
     )

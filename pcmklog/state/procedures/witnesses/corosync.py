@@ -8,11 +8,12 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Event
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.membership.unreadable_packets import list_packets_of_other_key, list_unreadable_packets
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
+from pcmklog.state.procedures.model import STEP_REACTION_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync_files import (
@@ -49,7 +50,7 @@ def list_reloads(store: Store) -> list[Reload]:
     found: list[Reload] = []
     kinds = "corosync.reload_requested", "corosync.reload_failed", "totem.crypto_changed", "totem.link_configured"
     for event in store.events(*kinds):
-        last = found[-1] if found and (event.ts or inf) - found[-1].ts <= SLACK_S else None
+        last = found[-1] if found and (event.ts or inf) - found[-1].ts <= SAME_MOMENT_S else None
         if event.kind != kinds[0]:
             found[-1:] = [last._replace(results=(*last.results, event))] if last else found[-1:]
         elif last and all(request.node != event.node for request in last.requests):
@@ -68,7 +69,7 @@ def list_new_encryption(store: Store, reload: Reload) -> list[Event]:
         return changed
     first = next(iter(list_unreadable_packets(store)), None)
     done = {event.node for event in reload.select("totem.link_configured")}
-    is_split = done and first and 0 <= (first.ts or inf) - reload.ts <= SLACK_S
+    is_split = done and first and 0 <= (first.ts or inf) - reload.ts <= SAME_MOMENT_S
     return [event for event in reload.requests if event.node not in done] if is_split else []
 
 
@@ -82,7 +83,11 @@ def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[Wo
     ciphers = [step.ts for step in edits if step.kind == "cipher"]  # the file may be written again after the reload
     found: dict[tuple[str, str, float], WorkStep] = {}
     for step in (*edits, *logged, *_infer_encryption(store, edits), *_infer_key(store, node_steps, edits)):
-        if step.kind != "key" or step.command or not any(-SLACK_S <= at - step.ts <= SETTLING_S for at in ciphers):
+        if (
+            step.kind != "key"
+            or step.command
+            or not any(-SAME_MOMENT_S <= at - step.ts <= STEP_REACTION_S for at in ciphers)
+        ):
             known = found.setdefault(key := (step.kind, step.node, step.ts), step)
             found[key] = known._replace(command=known.command or step.command)
     return [
@@ -125,7 +130,7 @@ def _infer_key(store: Store, node_steps: Sequence[WorkStep], edits: Sequence[Wor
     settings = {
         tuple(sorted((path, version.file.get(path)) for path in version.file.values)) for version in files.values()
     }
-    near = [step for step in node_steps if abs(first.ts - step.last_seen) <= SETTLING_S]
+    near = [step for step in node_steps if abs(first.ts - step.last_seen) <= STEP_REACTION_S]
     is_unchanged = len(settings) == 1 < len(files) == len(store.table("node"))
     is_restart = {step.kind for step in near} <= {"stop", "all-stopped"}
     if (
@@ -181,15 +186,15 @@ def _compare_links(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep
         now = {event.fields["link"]: event for event in configured}
         earlier = [event for event in events if (event.ts or inf) < reload.ts and event not in configured]
         lists = [event for event in earlier if event.kind == "totem.link_configured"]
-        before = {event.fields["link"] for event in lists if (event.ts or 0.0) >= (lists[-1].ts or 0.0) - SLACK_S}
-        soon = [event for event in events if 0 <= (event.ts or inf) - reload.ts <= SETTLING_S]
+        before = {event.fields["link"] for event in lists if (event.ts or 0.0) >= (lists[-1].ts or 0.0) - SAME_MOMENT_S}
+        soon = [event for event in events if 0 <= (event.ts or inf) - reload.ts <= STEP_REACTION_S]
         risen = {event.fields.get("link") for event in soon if event.kind == "knet.link_up"}
         is_newcomer = risen >= now.keys()  # all links to a node come up
         for link, event in now.items():
             is_first_up = link in risen and not is_newcomer and all(old.fields.get("link") != link for old in earlier)
             if link not in before and (before or is_first_up):
                 yield WorkStep(reload.ts, "link-added", event.id, subject=link)
-        reset = {event.fields["link"] for event in soon if (event.ts or inf) <= reload.ts + SLACK_S}
+        reset = {event.fields["link"] for event in soon if (event.ts or inf) <= reload.ts + SAME_MOMENT_S}
         for link in sorted((before | reset) - now.keys()) if now else ():
             yield WorkStep(reload.ts, "link-removed", reload.requests[0].id, subject=link)
 

@@ -9,12 +9,13 @@ from math import inf
 from re import fullmatch
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
 from pcmklog.state.config.corosync import COROSYNC_CONF
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep, load_step_kinds
+from pcmklog.state.procedures.model import STEP_REACTION_S, WorkStep, load_step_kinds
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.sequences.coverage import find_coverage
@@ -22,7 +23,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store, once
 
 LOADING_S = 600.0  # from an edit to the reload or start that is meant for it
-COLLECTING_S = 120.0  # that it takes to copy the files of a node
+FILE_COLLECTION_S = 120.0  # that it takes to copy the files of a node
 OPENING_S = 5.0  # from the first line of a startup to that of Corosync
 MAX_LINKS = 8  # of knet
 DEVICE = "quorum.device.model"
@@ -53,9 +54,13 @@ def _date_file(store: Store, file: ConfigFile) -> float | None:
     ahead = next((row.offset_s or 0.0 for row in store.table("clock") if row.node == file.node), 0.0)
     written, oldest = own[file.source].mtime - ahead, min(source.mtime for source in own.values()) - ahead
     began, ended = find_coverage(store).find_extent() or (inf, -inf)
-    are_times_kept = oldest < max(began + SLACK_S, ended - COLLECTING_S) or written < ended - SETTLING_S
-    since = max(began - SETTLING_S, date_first_start(store) + SLACK_S, _date_opening_start(store, began) + SLACK_S)
-    return written if are_times_kept and since <= written <= ended + SETTLING_S else None
+    are_times_kept = oldest < max(began + SAME_MOMENT_S, ended - FILE_COLLECTION_S) or written < ended - STEP_REACTION_S
+    since = max(
+        began - STEP_REACTION_S,
+        date_first_start(store) + SAME_MOMENT_S,
+        _date_opening_start(store, began) + SAME_MOMENT_S,
+    )
+    return written if are_times_kept and since <= written <= ended + STEP_REACTION_S else None
 
 
 def _date_opening_start(store: Store, began: float) -> float:
@@ -146,7 +151,7 @@ def _compare_with_device(store: Store, file: ConfigFile, at: float) -> Iterator[
     events = list_device_events(store)
     if file.get(DEVICE):
         first = events[0] if events else None
-        if first and first.kind == "unit.starting" and -SETTLING_S <= (first.ts or inf) - at <= LOADING_S:
+        if first and first.kind == "unit.starting" and -STEP_REACTION_S <= (first.ts or inf) - at <= LOADING_S:
             yield WorkStep(at, "qdevice-added", first.id)
     elif last := next((event for event in events if abs((event.ts or inf) - at) <= LOADING_S), None):
         yield WorkStep(at, "qdevice-removed", last.id)

@@ -2,13 +2,14 @@
 
 from collections.abc import Collection, Iterator
 
+from pcmklog.common.windows import SAME_MOMENT_S, SLOW_EFFECT_S
 from pcmklog.database.near import has_time_between
 from pcmklog.model import Event
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.planned import list_fault_times
-from pcmklog.state.procedures.model import SLACK_S, WorkStep
+from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.recoveries import Mending, read_mendings
 from pcmklog.store import Store
@@ -16,7 +17,6 @@ from pcmklog.store import Store
 LINK_CUT = "link-cut"
 FALLS = ("knet.link_down", "rrp.ring_faulty")
 LOST_CONTACT = ("knet.no_active_links", "totem.token_late", "totem.token_lost")
-NOTICE_S = 60.0  # from a command until Corosync logs that a link is down, or up again
 MAX_TEST_S = 3600.0  # a link that stays down for longer was forgotten or cut by mistake
 MAX_FALLS = 100  # the latest are examined
 
@@ -35,11 +35,11 @@ def list_link_steps(store: Store) -> Iterator[WorkStep]:
 
 def _find_cut(store: Store, fall: Event, mending: Mending) -> WorkStep | None:
     fell, nodes = fall.ts or 0.0, _list_ends(store, fall)
-    cut = _find_last_command(store, nodes, fell - NOTICE_S, fell)
+    cut = _find_last_command(store, nodes, fell - SLOW_EFFECT_S, fell)
     if cut is None or cut.node is None or mending.ts - fell > MAX_TEST_S:
         return None
     # A link that comes back without a second command was only disturbed, for example by a reload of the firewall.
-    repair = _find_last_command(store, [cut.node], max(fell, mending.ts - NOTICE_S), mending.ts)
+    repair = _find_last_command(store, [cut.node], max(fell, mending.ts - SLOW_EFFECT_S), mending.ts)
     if repair is None or repair == cut or _has_done_harm(store, cut.ts, mending.ts):
         return None
     link = fall.fields.get("link", "")
@@ -55,7 +55,9 @@ def _list_ends(store: Store, fall: Event) -> list[str | None]:
 
 def _find_last_command(store: Store, nodes: Collection[str | None], since: float, until: float) -> Activity | None:
     """Return the last command that changed the network of one of some nodes, preferably before `until`."""
-    commands = [command for command in list_commands(store, LINK_CUT, since, until + SLACK_S) if command.node in nodes]
+    commands = [
+        command for command in list_commands(store, LINK_CUT, since, until + SAME_MOMENT_S) if command.node in nodes
+    ]
     return max(commands, key=lambda command: (command.ts <= until, command.ts), default=None)
 
 

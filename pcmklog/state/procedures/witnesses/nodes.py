@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import LONGEST_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
@@ -11,7 +12,7 @@ from pcmklog.state.nodes.roster import HALTING
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdown_requests import index_shutdown_requests
 from pcmklog.state.placement.history import list_inputs, load_cib
-from pcmklog.state.procedures.model import SLACK_S, WorkStep
+from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
@@ -19,7 +20,6 @@ from pcmklog.words import version_key
 
 STACKS = {"plugin-v0": "the plugin with ver: 0", "plugin-v1": "the plugin with ver: 1", "cman": "CMAN"}
 MAX_STOPS = 100  # of a node; the latest are examined
-MAX_REBOOT_S = 3600.0  # from the end of a shutdown to the next boot; after more, the node was left switched off
 
 
 def list_node_steps(store: Store) -> list[WorkStep]:
@@ -69,7 +69,7 @@ def _follow_restart(store: Store, run: DaemonRunRow, following: DaemonRunRow | N
         return
     started, start = (following.began or following.last or inf, following.began_event) if following else (inf, None)
     own = (away for away in read_absences(store) if away.node == run.node)
-    absence = next((away for away in own if run.stopping - SLACK_S <= away.left <= started), None)
+    absence = next((away for away in own if run.stopping - SAME_MOMENT_S <= away.left <= started), None)
     if following is None and absence and absence.rejoined and not _has_later_run(store, run):
         started = absence.rejoined  # its own log has ended
     yield WorkStep(run.stopping, "stop", run.stopping_event, run.node, until=started, end_proof=start)
@@ -85,7 +85,7 @@ def _find_long_halt(store: Store, boot: WorkStep, stopped: float) -> float | Non
     """Return when a node halted, if it then stayed off for longer than a reboot takes."""
     halts = (event.ts for event in store.events(HALTING, node=boot.node) if event.ts and stopped <= event.ts <= boot.ts)
     halted = max(halts, default=None)
-    return halted if halted is not None and boot.ts - halted > MAX_REBOOT_S else None
+    return halted if halted is not None and boot.ts - halted > LONGEST_REBOOT_S else None
 
 
 def _has_later_run(store: Store, run: DaemonRunRow) -> bool:
@@ -108,7 +108,7 @@ def _compare_runs(store: Store, run: DaemonRunRow, following: DaemonRunRow, star
 def find_first_release(store: Store, before: float) -> str:
     """Return the release of the DC when the logs begin.  It stands for the nodes whose startup is not logged."""
     began = min((node.first_ts for node in store.table("node") if node.first_ts), default=before)
-    earlier = [saved for saved in list_inputs(store) if saved.ts and saved.ts <= before + SLACK_S]
+    earlier = [saved for saved in list_inputs(store) if saved.ts and saved.ts <= before + SAME_MOMENT_S]
     first = min(earlier, key=lambda saved: abs((saved.ts or inf) - began), default=None)
     cib = load_cib(store, first.source) if first else None
     return shorten_release(cib.properties.text("dc-version")) if cib else ""

@@ -3,17 +3,14 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.windows import JOIN_S, SAME_MOMENT_S
 from pcmklog.state.config.changes import Change
 from pcmklog.state.config.edit_wording import SETS
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER
-from pcmklog.state.procedures.model import SLACK_S, WorkStep
-from pcmklog.state.procedures.witnesses.cib_history import (
-    STARTUP_S,
-    is_first_configuration,
-    map_updates,
-)
+from pcmklog.state.procedures.model import WorkStep
+from pcmklog.state.procedures.witnesses.cib_history import is_first_configuration, map_updates
 from pcmklog.state.procedures.witnesses.commands import add_command, list_commands
 from pcmklog.state.procedures.witnesses.holds import HOLDS
 from pcmklog.store import Store
@@ -54,10 +51,10 @@ def compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[WorkS
     if stop.until is None or stop.until == inf:
         return
     events = store.events("cib.emptied", "cib.digest_wrong")
-    signs = [event for event in events if stop.until <= (event.ts or inf) + SLACK_S <= stop.until + STARTUP_S]
+    signs = [event for event in events if stop.until <= (event.ts or inf) + SAME_MOMENT_S <= stop.until + JOIN_S]
     emptied = [event for event in signs if event.kind == "cib.emptied"]
     for kind, lines in (("set-up", emptied), ("restored", signs)):
-        commands = list_commands(store, kind, stop.ts - STARTUP_S, stop.until)
+        commands = list_commands(store, kind, stop.ts - JOIN_S, stop.until)
         if commands and (lines or kind == "restored"):
             yield WorkStep(stop.until, kind, lines[0].id if lines else commands[0].proof, command=commands[0])
             return

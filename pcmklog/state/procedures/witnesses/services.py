@@ -3,7 +3,8 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, WorkStep
+from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.state.procedures.model import MAINTENANCES, WorkStep
 from pcmklog.state.resources.outside.actions import find_outside_stop
 from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Store
@@ -17,7 +18,7 @@ def list_service_steps(store: Store, steps: Sequence[WorkStep]) -> Iterator[Work
     if not holds:
         return
     nodes, index = [node.name for node in store.table("node")], index_unit_steps(store)
-    near = {row for hold in holds for row in index.between(nodes, hold.ts - SLACK_S, hold.until or hold.ts)}
+    near = {row for hold in holds for row in index.between(nodes, hold.ts - SAME_MOMENT_S, hold.until or hold.ts)}
     for row in (row for row in near if row.kind == "unit.stopping"):
         resources = [name for name, units in map_units(store).items() if row.unit in units]
         is_shutdown = any(step.kind == "stop" and step.node == row.node and step.covers(row.ts) for step in steps)

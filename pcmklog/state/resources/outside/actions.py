@@ -3,17 +3,16 @@
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pcmklog.common.windows import BOOT_S, LONGEST_SEARCH_S, MONITOR_DELAY_S
 from pcmklog.database.near import index_by_time
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_names import CONTROLLED
 from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
 
-REQUEST_S = 30.0  # from the cluster's request to systemd's line
-NOTICED_S = 300.0  # from a stop to the monitor that finds it
+REQUEST_TO_UNIT_S = 30.0  # from the cluster's request to systemd's line
 LONGEST_BOOT_S = 600.0
-LOOK_BACK_S = 7 * 86400.0  # a service that runs twice is found only by the next probe
 REQUESTS = """
 select event as id, ts, node, resource, task from resource_operation
 where stage = 'request' or kind = 'executor.operation'
@@ -34,7 +33,7 @@ class OutsideAction(NamedTuple):
 
 def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[str], at: float) -> OutsideAction | None:
     """Return a start outside the cluster of one of the resources, whose unit still ran at a time."""
-    for resource, node, steps in _list_steps(store, resources, nodes, at - LOOK_BACK_S, at):
+    for resource, node, steps in _list_steps(store, resources, nodes, at - LONGEST_SEARCH_S, at):
         is_running = steps[-1].kind in ("unit.starting", "unit.started")
         start = steps[-2] if len(steps) > 1 and steps[-2].kind == "unit.starting" else steps[-1]
         if not is_running or CONTROLLED.search(start.text) or _was_requested(store, resource, "start", start):
@@ -48,7 +47,7 @@ def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[s
 
 def find_outside_stop(store: Store, resources: Iterable[str], node: str, at: float) -> OutsideAction | None:
     """Return a stop outside the cluster of one of the resources, shortly before a monitor failed."""
-    for resource, _, steps in _list_steps(store, resources, [node], at - NOTICED_S, at):
+    for resource, _, steps in _list_steps(store, resources, [node], at - MONITOR_DELAY_S, at):
         # The cluster's own stop follows the failure at once, and may carry the same second.
         earlier = [row for row in steps if row.ts + row.ts.is_integer() <= at]
         last = next((row for row in reversed(earlier) if row.kind in ("unit.stopping", "unit.started")), None)
@@ -76,5 +75,7 @@ def _list_steps(
 
 
 def _was_requested(store: Store, resource: str, task: str, step: Row) -> bool:
-    requests = _requests(store).between([step.node], step.ts - REQUEST_S, step.ts + step.ts.is_integer() * 0.999)
+    requests = _requests(store).between(
+        [step.node], step.ts - REQUEST_TO_UNIT_S, step.ts + step.ts.is_integer() * 0.999
+    )
     return any((row.resource, row.task) == (resource, task) for row in requests)

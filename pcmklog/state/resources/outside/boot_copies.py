@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from pcmklog.common.windows import OPERATION_S
 from pcmklog.model import Line
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import read_lines
@@ -9,7 +10,6 @@ from pcmklog.state.resources.outside.actions import LONGEST_BOOT_S, find_outside
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 
-STOP_S = 120.0  # from the probe to the end of the copy
 HANDLED = """
 select 1 from resource_operation
 where resource = ? and node = ? and ts >= ? and ts < ? and task in ('start', 'stop') limit 1
@@ -41,7 +41,7 @@ def _find_process(store: Store, resource: str, node: str, probed: float) -> Boot
     if not (names and boots):
         return None
     boot = boots[-1]
-    until = min([probed + STOP_S, *(span.began for span in spans if span.began > probed)])
+    until = min([probed + OPERATION_S, *(span.began for span in spans if span.began > probed)])
     own = [line for line in read_lines(store, node, boot.began, until) if line.program in names and line.node == node]
     alive = {line.pid for line in own if line.pid and line.ts >= probed}
     early = (line for line in own if line.pid in alive and line.ts <= min(boot.ended, probed - 1))

@@ -10,6 +10,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.boots.unit_names import name_event_unit
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
@@ -29,8 +30,7 @@ MOUNTS = ("unit.mounted", "block.mounted")
 UNMOUNTS = ("unit.unmounted", "unit.deactivated", "block.unmounted")
 BOUND_BY_AGENTS = "/var/lib/nfs"  # ocf:heartbeat:nfsserver binds a directory of the shared file system there
 UUID = compile_lazily(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
-SAME_MOUNT_S = 2.0  # between the messages of the kernel and systemd
-OPERATION_S = 60.0  # from the kernel's message to the result of the start that caused it
+MOUNT_TO_RESULT_S = 60.0  # from the kernel's message to the result of the start that caused it
 
 
 class ForeignMount(NamedTuple):
@@ -127,7 +127,7 @@ class _NodeMounts:
             elif name:
                 mounts[name] = ts, directory
             elif directory:  # systemd names the directory of the device that the kernel has just reported
-                unplaced = [own for own, mount in mounts.items() if not mount[1] and ts - mount[0] <= SAME_MOUNT_S]
+                unplaced = [own for own, mount in mounts.items() if not mount[1] and ts - mount[0] <= SAME_MOMENT_S]
                 mounts.update(dict.fromkeys(unplaced[-1:], (ts, directory)))
         return mounts
 
@@ -142,11 +142,13 @@ class _NodeMounts:
         place = find_places(self._store).get(name)
         if place and self._node in place.nodes:
             return True
-        requests = list_storage_changes(self._store, self._node, mounted - SAME_MOUNT_S, mounted + SAME_MOUNT_S)
+        requests = list_storage_changes(self._store, self._node, mounted - SAME_MOMENT_S, mounted + SAME_MOMENT_S)
         if any(change.layer == "mount" for change in requests):
             return True
         results = (row for row in read_service_history(self._store).results.get(name, ()) if row.node == self._node)
-        return any(row.ts >= mounted and (row.task == "stop" or row.ts <= mounted + OPERATION_S) for row in results)
+        return any(
+            row.ts >= mounted and (row.task == "stop" or row.ts <= mounted + MOUNT_TO_RESULT_S) for row in results
+        )
 
     def _was_unmounted_by_command(self, name: str, directory: str, mounted: float) -> bool:
         """Older kernels do not log an unmount of ext4.  If the directory is unknown, any later umount may be meant."""

@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.store import Store
 
 PROBE_S = 60.0  # from a probe to the scheduler's complaint
-SLACK_S = 2.0
 RESULTS = """
 select event, ts, node, task, result from resource_operation
 where resource = ? and ts <= ? and node is not null and stage in ('result', 'confirmation')
@@ -31,7 +31,7 @@ class SecondCopy(NamedTuple):
 def find_second_copy(store: Store, resources: Iterable[str], at: float) -> SecondCopy | None:
     """Return the copy that made one of the resources active twice at a time, if the logs tell which it is."""
     for resource in map(strip_instance, resources):
-        rows = store.rows(RESULTS, resource, at + SLACK_S)
+        rows = store.rows(RESULTS, resource, at + SAME_MOMENT_S)
         found = (row for row in reversed(rows) if (row.task, row.result) == ("probe", "ok") and row.ts >= at - PROBE_S)
         copies = []
         for node, probe in {row.node: row for row in found}.items():

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import LONGEST_SEARCH_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Line
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
 
 MAX_DEATHS = 20  # the latest are looked at; each may need a CIB of its own
-MAX_SEARCH_S = 7 * 86400.0  # before the end of the logs, for the stop of an unmanaged service
 UNIT_CLASSES = ("systemd", "service", "lsb")  # whose agent is the name of a unit
 AGENTS = """
 select i.value as resource, c.value as class, t.value as agent from setting i
@@ -126,7 +126,7 @@ def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:
             continue
         unit = list_units_of_agent(kind, agent)[0] if kind in UNIT_CLASSES else ""
         lines = read_lines(
-            store, node, end - MAX_SEARCH_S, end + MAX_SEARCH_S, skipped_formats=("pacemaker", "corosync")
+            store, node, end - LONGEST_SEARCH_S, end + LONGEST_SEARCH_S, skipped_formats=("pacemaker", "corosync")
         )
         later = (line for line in lines if line.node == node and (not last or line.ts > last.ts))
         line = find_final_stop(later, programs, unit, map_descriptions(store, node))

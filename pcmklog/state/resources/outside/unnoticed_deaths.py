@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import OPERATION_S, ROUNDING_S, USUAL_MONITOR_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -23,11 +24,8 @@ from pcmklog.store import Row, Store, once
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Operation, Resource
 
-MIN_DOWN_S = 30.0  # a shorter break is a restart, by hand or by systemd
+SERVICE_RESTART_S = 30.0  # a shorter break is a restart, by an administrator or by systemd
 LONG_INTERVAL_S = 120.0
-UNNOTICED_S = 60.0  # in which a usual monitor has run
-LATE_S = 120.0  # after its interval, by when a monitor has a result
-SLACK_S = 1.0  # timestamps of whole seconds
 ENDS = ("unit.failed", "unit.deactivated", "unit.stopped")
 STARTS = ("unit.started", "unit.mounted")
 # The steps of each resource's unit, of its instances (`postgresql@15-main`), or of its mount.  An OCF agent starts its
@@ -171,10 +169,10 @@ def _group_steps(store: Store) -> Mapping[str, Sequence[Row]]:
 def _is_abandoned(store: Store, failed: Event) -> bool:
     node, ts = failed.node or "", failed.ts or 0.0
     has_reacted = any(
-        row.node == node and row.ts >= ts - LATE_S and (row.task == "stop" or row.ts >= ts - SLACK_S)
+        row.node == node and row.ts >= ts - OPERATION_S and (row.task == "stop" or row.ts >= ts - ROUNDING_S)
         for row in read_witnesses(store).operations
     )
-    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S if is_excerpt(store) else 0.0, node)
+    return not has_reacted and find_coverage(store).covers(ts, USUAL_MONITOR_S if is_excerpt(store) else 0.0, node)
 
 
 def _list_ends(steps: Sequence[Row], operations: Sequence[Row]) -> Iterator[UnnoticedDeath]:
@@ -188,20 +186,20 @@ def _list_ends(steps: Sequence[Row], operations: Sequence[Row]) -> Iterator[Unno
     previous: dict[tuple[str, str], Row] = {}
     for row in steps:
         before, previous[row.node, row.unit] = previous.get((row.node, row.unit)), row
-        last, reaction = by_node.last(row.node, row.ts), reactions.first(row.node, row.ts - SLACK_S)
+        last, reaction = by_node.last(row.node, row.ts), reactions.first(row.node, row.ts - ROUNDING_S)
         was_down = before and before.kind not in STARTS and not (last and last.task == "start" and last.ts > before.ts)
         if row.kind not in ENDS or was_down:
             continue
         if (last and (last.task == "stop" or last.result != "ok")) or (row.is_instance and row.kind != "unit.failed"):
             continue
-        if last and last.task == "probe" and row.ts - last.ts < MIN_DOWN_S:
+        if last and last.task == "probe" and row.ts - last.ts < SERVICE_RESTART_S:
             continue  # the cluster stops a copy that it did not expect
-        if row.is_instance and not (before and by_node.has(row.node, before.ts - MIN_DOWN_S, before.ts)):
+        if row.is_instance and not (before and by_node.has(row.node, before.ts - SERVICE_RESTART_S, before.ts)):
             continue  # it did not come up with the resource
         place = bisect_right(starts, _order(row), key=_order)
         restart = starts[place] if place < len(starts) else None
         until = min(one.ts if one else inf for one in (reaction, restart))
-        if until - row.ts >= MIN_DOWN_S:
+        if until - row.ts >= SERVICE_RESTART_S:
             yield UnnoticedDeath(row.resource, row, restart, last, until)
 
 
@@ -245,7 +243,7 @@ def _explain(store: Store, death: UnnoticedDeath) -> UnnoticedDeath | None:
 
 def _is_overdue(store: Store, death: UnnoticedDeath, monitors: Sequence[Operation]) -> bool:
     """Return whether the cluster's log of the node goes on beyond the time at which a monitor had to fail."""
-    due = death.failed.ts + max(one.interval_ms for one in monitors) / 1000 + LATE_S
+    due = death.failed.ts + max(one.interval_ms for one in monitors) / 1000 + OPERATION_S
     is_unseen = death.last is not None and death.unseen_until == inf
     return is_unseen and find_coverage(store).covers(due, 0.0, death.failed.node)
 
@@ -261,6 +259,6 @@ def _is_watched(store: Store, node: str, ts: float, last: Row | None) -> bool:
     since = last.ts if last else ts
     runs = [run for run in store.table("life") if (run.node, run.role) == (node, "controller")]
     ends = (run.ended or run.last for run in runs if run.how not in ("running", "refused"))
-    has_ended = any(end is not None and since <= end <= ts + MIN_DOWN_S for end in ends)
-    has_begun = any(run.began and since < run.began <= ts + MIN_DOWN_S for run in runs)
+    has_ended = any(end is not None and since <= end <= ts + SERVICE_RESTART_S for end in ends)
+    has_begun = any(run.began and since < run.began <= ts + SERVICE_RESTART_S for run in runs)
     return bool(last or runs) and not has_ended and not has_begun

@@ -10,8 +10,9 @@ from math import ceil
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S, STONITH_TIMEOUT_S
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
-from pcmklog.incidents.causes.questions import SLACK_S, Case, Link, WhoSet
+from pcmklog.incidents.causes.questions import Case, Link, WhoSet
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import RecoveryWaited, conclude
 from pcmklog.model import Line
@@ -21,7 +22,7 @@ from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.placement.history import find_input, load_cib
 
 PROPERTY, POWER_TIMEOUT = "stonith-timeout", "power_timeout"
-DEFAULT_S, DEFAULT_POWER_S = 60.0, 20.0
+DEFAULT_POWER_S = 20.0
 STATED = compile_lazily(r"did not complete within (?=\d)(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?)s)?")
 EXPIRED = compile_lazily(r"Timer expired|^Timed out$|did not complete within")
 NOT_SWITCHED = "Timed out waiting to power"
@@ -51,15 +52,15 @@ def read_limit(cib: Cib, device: str, action: str, error: str) -> Limit:
         return Limit(device, POWER_TIMEOUT, seconds, DEFAULT_POWER_S, parameters.get(POWER_TIMEOUT, UNSET))
     own = f"pcmk_{action}_timeout"
     name, values = (own, parameters) if parameters.seconds(own) else (PROPERTY, cib.properties)
-    seconds = values.seconds(name) or DEFAULT_S
-    return Limit(device, name, seconds, DEFAULT_S, values.get(name, UNSET), parameters.seconds("delay"))
+    seconds = values.seconds(name) or STONITH_TIMEOUT_S
+    return Limit(device, name, seconds, STONITH_TIMEOUT_S, values.get(name, UNSET), parameters.seconds("delay"))
 
 
 def is_used_up(limit: Limit, error: str, lasted_s: float) -> bool:
     """Return whether an error states exactly this limit or, if it states none, the attempt lasted as long."""
     if stated := STATED.search(error):
-        return abs(60 * int(stated[1] or 0) + float(stated[2] or 0) - limit.seconds) < SLACK_S
-    return (NOT_SWITCHED in error or EXPIRED.search(error) is not None) and lasted_s >= limit.seconds - SLACK_S
+        return abs(60 * int(stated[1] or 0) + float(stated[2] or 0) - limit.seconds) < ROUNDING_S
+    return (NOT_SWITCHED in error or EXPIRED.search(error) is not None) and lasted_s >= limit.seconds - ROUNDING_S
 
 
 def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devices: Sequence[str]) -> Link | None:
@@ -67,7 +68,7 @@ def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devi
     store, ended = case.store, attempt.ended or 0.0
     began, chosen = attempt.tried or attempt.wanted or ended, find_input(store, ended) or find_input(store)
     cib = load_cib(store, chosen.source) if chosen else None
-    errors = select_agent_errors(store, began, ended + SLACK_S)
+    errors = select_agent_errors(store, began, ended + ROUNDING_S)
     if not (chosen and cib) or wait.failing_since or (errors and not any(NOT_SWITCHED in one.text for one in errors)):
         return None
     error = NOT_SWITCHED if errors else wait.quote
@@ -94,7 +95,7 @@ def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devi
     newest = case.load_cib() or cib
     is_standing = limit.device in newest.resources and read_limit(newest, limit.device, action, error)[:3] == limit[:3]
     entry = "raise-fencing-timeout" if limit.name == PROPERTY else "raise-device-timeout"
-    seconds = str(ceil(max(DEFAULT_S + limit.delay_s, 2 * limit.seconds)))
+    seconds = str(ceil(max(STONITH_TIMEOUT_S + limit.delay_s, 2 * limit.seconds)))
     values = {"fence device": limit.device, "resource": limit.device, "node": wait.target, "name": limit.name}
     values |= {"seconds": seconds, "value": seconds if limit.name == POWER_TIMEOUT else f"{seconds}s"}
     entry = "fencing-timeout-changed" if not is_standing else entry if limit.is_short else f"check-or-{entry}"

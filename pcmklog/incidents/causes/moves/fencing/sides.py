@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.incidents.claims.base import cite
@@ -14,8 +15,7 @@ from pcmklog.state.fencing.races import find_logged_delay, list_randomly_delayed
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
-MOMENT_S = 1.0  # requests that are nearer came at once
-RACE_S = 5.0  # between two requests that cross; any useful delay is longer
+CROSSING_REQUESTS_S = 5.0  # between two requests that no delay separates; any useful delay is longer
 CUT_S = 15.0  # from a request to the last line of its target
 
 
@@ -44,7 +44,7 @@ def select_race(sides: Sequence[Side]) -> tuple[Side, Side] | None:
     cut = [side for side in sides if side.last_line is not None and abs(side.last_line - side.asked) <= CUT_S]
     for one, other in combinations(cut, 2):
         is_mutual = one.target in other.askers and other.target in one.askers
-        if is_mutual and abs(one.asked - other.asked) <= RACE_S:
+        if is_mutual and abs(one.asked - other.asked) <= CROSSING_REQUESTS_S:
             return one, other
     return None
 
@@ -63,7 +63,7 @@ def compare_sides(case: Case, _question: WhyFenced) -> Link | None:
         cite("inferred", second.event, second.asked),
         "cause",
         nodes=tuple(sorted((first.target, second.target))),
-        seconds=apart if apart >= MOMENT_S else 0.0,
+        seconds=apart if apart >= ROUNDING_S else 0.0,
         is_undelayed=is_undelayed,
         equal_delay=delays[0] if delays[0] == delays[1] else None,
     )

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.judge import find_repair
@@ -21,15 +22,14 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.words import listing
 
-MIN_DELAY_S = 30.0  # a shorter one only made the outage worse
+MIN_CAUSAL_WAIT_S = 30.0  # a shorter wait for fencing only made the outage worse
 CORRECTED = "device-corrected"
-DAY_S = 86400.0
 NO_AGENT = compile_lazily(r"No such agent$|^Agent \S+ not found")  # its other complaints are about metadata
 NO_DEVICE = "no-device"  # the variant of a failed fencing for which the fencer found no device
 
 
 def measure_wait(
-    attempts: Sequence[FencingRow], least_s: float = MIN_DELAY_S
+    attempts: Sequence[FencingRow], least_s: float = MIN_CAUSAL_WAIT_S
 ) -> tuple[FencingRow, float | None] | None:
     """Return the first failed attempt on one node and how long it took until a success; None if that was soon."""
     first = next((row for row in attempts if row.outcome == "failed" and row.ended is not None), None)
@@ -51,7 +51,7 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         reports = (one for one in case.findings if one.node == target and set(one.evidence) & set(attempts[0].events))
         quote = next((text for one in reports if (text := one.quote or one.extra.get("reason"))), "")
         repair = _find_repair(case, attempts)  # without it, the wait would have gone on
-        if (found := measure_wait(attempts, 0.0 if repair else MIN_DELAY_S)) is None:
+        if (found := measure_wait(attempts, 0.0 if repair else MIN_CAUSAL_WAIT_S)) is None:
             continue
         from pcmklog.incidents.causes.moves.fencing import limits, unfenceable  # noqa: PLC0415 - seldom needed
 
@@ -136,7 +136,7 @@ def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) ->
     claim = conclude("AgentNotRun", support, "cause", resource=wait.device, path=path, error=error)
     history = read_change_history(case.store)
     undated = (one for one in history.undated if one.target == path and history.is_among_last(one))
-    changes = *undated, *history.list_between(since - DAY_S, since)
+    changes = *undated, *history.list_between(since - RECENT_ACTIVITY_S, since)
     acts = [one.activity for one in changes if (one.node, one.target) == (event.node, path)]
     before = (cite_activity(one, "before", "inferred") for one in acts[-1:])
     errors = (
@@ -171,9 +171,9 @@ def _name_agent(case: Case, wait: RecoveryWaited) -> str:
 def _is_earlier(node: str | None, ts: float | None, attempt: FencingRow) -> bool:
     """Return whether a line is of the day before an attempt, and of a node that may have made it."""
     is_executor = node != attempt.target and attempt.executor in (node, None)
-    return is_executor and ts is not None and 0 <= (attempt.ended or 0.0) - ts <= DAY_S
+    return is_executor and ts is not None and 0 <= (attempt.ended or 0.0) - ts <= RECENT_ACTIVITY_S
 
 
 def _find_earlier_failure(case: Case, device: str, before: float) -> float | None:
     own = (one.ts for one in find_failures(case.store) if one.ts and strip_instance(one.rsc) == device)
-    return min((ts for ts in own if before - DAY_S <= ts < before), default=None)
+    return min((ts for ts in own if before - RECENT_ACTIVITY_S <= ts < before), default=None)

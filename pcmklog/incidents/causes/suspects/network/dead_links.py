@@ -4,9 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
-from pcmklog.incidents.causes.questions import REACTION_S, Case
+from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.changes import list_network_changes
 from pcmklog.incidents.causes.undo.effects import invert_link_down
@@ -27,7 +28,7 @@ def list_dead_link(case: Case) -> Iterator[Suspect]:
     events = store.known({proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}).values()
     timeouts = [one.ts for one in events if one.kind == "totem.token_lost" and one.ts]
     falls = sorted((one for one in events if one.kind == DOWN and one.ts), key=lambda one: one.ts or 0.0)
-    near = (one for one in falls if any(abs(at - (one.ts or 0.0)) <= REACTION_S for at in timeouts))
+    near = (one for one in falls if any(abs(at - (one.ts or 0.0)) <= COMMAND_EFFECT_S for at in timeouts))
     found = [(fall, dead) for fall in islice(near, MAX_FALLS) for dead in list_dead_links(store, fall)]
     loss = find_link_loss(store, [found[0][0].id]) if found else None
     if loss and not loss.is_explained and loss.are_both_alive:

@@ -5,6 +5,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
@@ -24,7 +25,6 @@ from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store
 
 TOKEN = compile_lazily(r"\btoken: *(\d{1,6})\b")
-RECENT_S = 86400.0  # an edit of this age is tied to the first loss after it
 
 
 class Lowering(NamedTuple):
@@ -58,7 +58,7 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
         return
     is_back = any(began <= one.left and (one.rejoined or inf) <= deadline for one in read_absences(store))
     is_fenced = any(one.is_done and began <= (one.ended or inf) <= deadline for one in read_fencings(store))
-    is_recent = lowering.at is not None and began - lowering.at <= RECENT_S
+    is_recent = lowering.at is not None and began - lowering.at <= RECENT_ACTIVITY_S
     if not (is_back or has_stalled or (is_fenced and is_recent)):
         return
     support = cite("inferred", lowering.proof, lowering.at)

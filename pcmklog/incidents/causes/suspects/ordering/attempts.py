@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from math import inf
 
+from pcmklog.common.windows import SYSLOG_START_S
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.parsers.resource_names import strip_instance
@@ -14,7 +15,6 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.sequences.good_runs import list_good_corosync_starts
 from pcmklog.store import Store
 
-FIRST_LINE_S = 5.0
 MAX_RUNS = 50  # successful runs that are examined
 
 Run = tuple[str, float, float]
@@ -71,7 +71,7 @@ def _list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Ru
     """Yield when the later boots of a node started Pacemaker, whose first line may come just after their end."""
     starts = [run.began for run in store.table("life") if (run.node, run.role) == (node, "mcp") and run.began]
     for boot in islice(list_boot_spans(store, node, since), MAX_RUNS):
-        if own := [ts for ts in starts if boot.began <= ts <= boot.ended + FIRST_LINE_S]:
+        if own := [ts for ts in starts if boot.began <= ts <= boot.ended + SYSLOG_START_S]:
             at = min(*own, boot.ended)
             yield node, at, at
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.causes.questions import SLACK_S
+from pcmklog.common.windows import BOOT_S, PROBATION_S, ROUNDING_S
 from pcmklog.incidents.causes.suspects.ordering import attempts
 from pcmklog.incidents.causes.suspects.ordering.ties import WAITER, Tie, select_best
 from pcmklog.incidents.causes.suspects.ordering.victims import Victim
@@ -13,15 +13,14 @@ from pcmklog.incidents.claims.concluded import Lateness
 from pcmklog.model import Line
 from pcmklog.state.divergence.jobs import find_dropped_job
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import Boot, list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
-from pcmklog.state.host.boots.unit_survey import EARLY_S, WINDOW_S, UnitText
+from pcmklog.state.host.boots.unit_survey import EARLY_S, UNIT_SURVEY_S, UnitText
 from pcmklog.state.host.boots.unit_times import READY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
 
-FALSE_START_S = 30.0  # after a start, in which a failure shows that the service never worked
-SETTLED_S = 5.0  # after a unit is ready, in which an operation that had begun before may still fail
+STILL_FAILING_S = 5.0  # after a unit is ready, in which an operation that had begun before may still fail
 
 
 class LateUnit(NamedTuple):
@@ -46,7 +45,7 @@ class _BootLog(NamedTuple):
 def find_late_units(victim: Victim) -> list[LateUnit]:
     """Return the units with the best tie to a failure, among those that were not available when it happened."""
     log = _read_boot(victim)
-    margin = FALSE_START_S if victim.failure.operation == "monitor" else 0.0
+    margin = PROBATION_S if victim.failure.operation == "monitor" else 0.0
     if log is None:
         return []
     if victim.failure.is_operation and _has_worked_between(victim, log.boot.began, victim.at - margin):
@@ -69,7 +68,7 @@ def _read_boot(victim: Victim) -> _BootLog | None:
     ends = (span.ended for span in list_boot_spans(store, victim.node, began, until) if span.is_exact)
     boot = Boot(victim.node, began, next(ends, None))
     steps = read_unit_changes(
-        store, victim.node, boot.began - EARLY_S, min(until, victim.at + WINDOW_S), with_mounts=True
+        store, victim.node, boot.began - EARLY_S, min(until, victim.at + UNIT_SURVEY_S), with_mounts=True
     )
     first_start = next((place for place, step in enumerate(steps) if step.action == "starting"), 0)
     return _BootLog(boot, boots[began], until, steps[first_start:]) if steps else None
@@ -83,7 +82,7 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     job = next(iter(select_jobs(steps, "boot")), None)
     late = _find_lateness(victim, log, tie, steps, job)
     available = job.done if job else inf
-    if late and _fails_between(victim, max(late.at, available, victim.at) + SETTLED_S, log.until):
+    if late and _fails_between(victim, max(late.at, available, victim.at) + STILL_FAILING_S, log.until):
         return None
     return late
 
@@ -97,7 +96,7 @@ def _find_lateness(
     if job is None:
         return None
     boot_ended = log.boot.ended or log.boot.began + BOOT_S
-    if steps[0].ts > max(victim.at, boot_ended + SLACK_S):  # somebody started it afterwards
+    if steps[0].ts > max(victim.at, boot_ended + ROUNDING_S):  # somebody started it afterwards
         missed = _find_missed_start(victim, log, tie)
         return missed._replace(started=job.step) if missed else None
     if job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
@@ -118,7 +117,7 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
     # A mount that a script or an agent makes has no start job in any boot.
     if boot.ended is None or not is_tied or tie.unit.step.unit.endswith(".mount"):
         return None
-    if find_coverage(store).is_logged(victim.node, boot.began + SLACK_S, victim.at).is_no:
+    if find_coverage(store).is_logged(victim.node, boot.began + ROUNDING_S, victim.at).is_no:
         return None
     if _list_messages(victim, tie, boot.began, victim.at):  # it was started before the log began
         return None
@@ -158,7 +157,7 @@ def _strip_numbers(message: str) -> str:
 def _fails_between(victim: Victim, since: float, until: float) -> bool:
     """Return whether the same thing failed in an attempt that began in a time range, and before it next worked."""
     failure = victim.failure
-    worked = min((ts for ts in _list_good_starts(victim) if ts >= since - SETTLED_S), default=inf)
+    worked = min((ts for ts in _list_good_starts(victim) if ts >= since - STILL_FAILING_S), default=inf)
     attempts_began = attempts.list_failed_beginnings(failure) if failure.is_operation else _list_repeats(victim)
     return any(since <= began < min(worked, until) for began in attempts_began)
 

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, WhoRanUnit
+from pcmklog.incidents.causes.questions import WhoRanUnit
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.ordering.dependencies import list_enforced_dependencies
 from pcmklog.incidents.claims.base import cite
@@ -31,7 +32,9 @@ def list_boot_copies(failure: Failure) -> Iterator[Suspect]:
         return
     values = {"node": node, "resource": failure.name, "unit": copy.unit, "time": clock(copy.ts)}
     is_second = any(
-        event.fields.get("rsc") == failure.name and event.ts and -SLACK_S <= event.ts - failure.at <= REACTION_S
+        event.fields.get("rsc") == failure.name
+        and event.ts
+        and -ROUNDING_S <= event.ts - failure.at <= COMMAND_EFFECT_S
         for event in store.events("resource.active_twice")
     )
     kind = "probed-second-copy" if is_second else "probed-boot-copy"
@@ -52,7 +55,7 @@ def _list_enabling_package(failure: Failure, unit: str) -> Iterator[Concluded]:
 def _list_unlogged_copy(failure: Failure, node: str) -> Iterator[Suspect]:
     """Yield the cause of another probe with the same error, for a probe from before the logs."""
     store, own = failure.store, failure.finding
-    if not own.quote or find_coverage(store).is_logged(node, failure.at - SLACK_S, failure.at).is_yes:
+    if not own.quote or find_coverage(store).is_logged(node, failure.at - ROUNDING_S, failure.at).is_yes:
         return
     for other in failure.case.by_id.values():
         is_alike = (other.operation, other.resources, other.quote) == (own.operation, own.resources, own.quote)

@@ -3,8 +3,9 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.questions import REACTION_S, SLACK_S, Case, WhoRanUnit
+from pcmklog.incidents.causes.questions import Case, WhoRanUnit
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
@@ -38,7 +39,7 @@ def _list_declared(store: Store, question: WhoRanUnit, node: str) -> list[Depend
 
 def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:
     """Return the words of the commands that started or stopped a unit on the node just before."""
-    activities = read_activities(case.store, question.at - REACTION_S, question.at + SLACK_S)
+    activities = read_activities(case.store, question.at - COMMAND_EFFECT_S, question.at + ROUNDING_S)
     own = (act for act in activities if act.node == question.node)
     commands = (act.subject for act in own if is_command_of_kind(act.subject, "starts_or_stops_unit"))
     return [word.removesuffix(".service") for command in commands for word in command.split()]

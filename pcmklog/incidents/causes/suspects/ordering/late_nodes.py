@@ -3,31 +3,30 @@
 from collections.abc import Iterator, Sequence
 from math import ceil, inf
 
+from pcmklog.common.windows import LONGEST_BOOT_S, MINUTE_S, ROUNDING_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S
 from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.ordering.remedies import look_up_name_first
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import StartHeldUp
 from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.host.boots.unit_jobs import LONGEST_BOOT_S, UnitJob, select_jobs
+from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_names import describe_unit
 from pcmklog.state.host.boots.unit_order import COROSYNC
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 
-MIN_WAIT_S = 10.0  # for which a unit had been starting when the fencing was planned
-MINUTE_S = 60
+MIN_UNIT_WAIT_S = 10.0  # for which a unit had been starting when the fencing was planned
 
 
 def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
     """Return the only unit that had long been starting at a time, and upon whose end Corosync was started."""
     last = {one.name: one for one in changes if one.ts <= at}
     since = max((one.ts for one in last.values() if one.unit == COROSYNC), default=-inf)
-    pending = [one for one in last.values() if one.action == "starting" and since < one.ts <= at - MIN_WAIT_S]
+    pending = [one for one in last.values() if one.action == "starting" and since < one.ts <= at - MIN_UNIT_WAIT_S]
     jobs = select_jobs([*pending, *(one for one in changes if one.ts > at)], "boot")
     start = min((one.began for one in jobs if one.key == COROSYNC), default=inf)
-    holders = [one for one in jobs if one.began < at and 0 <= start - one.done <= SLACK_S]
+    holders = [one for one in jobs if one.began < at and 0 <= start - one.done <= ROUNDING_S]
     return holders[0] if len(holders) == 1 else None
 
 

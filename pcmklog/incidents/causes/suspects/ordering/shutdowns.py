@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S
 from pcmklog.incidents.causes.suspects.ordering.ties import Tie, select_best
 from pcmklog.incidents.causes.suspects.ordering.victims import Victim, describe_link
 from pcmklog.incidents.findings.roles import load_finding_roles
@@ -30,7 +30,7 @@ def find_stopped_units(victim: Victim, shutdown: Phase) -> list[StoppedUnit]:
 
 def _is_gone(job: UnitJob, at: float) -> bool:
     """Return whether a unit had begun to stop at a time; a mount is there until it is gone."""
-    return (job.done if job.mount_point else job.began) <= at + SLACK_S
+    return (job.done if job.mount_point else job.began) <= at + ROUNDING_S
 
 
 def find_cut_link(failure: Failure) -> tuple[Victim, Phase] | None:

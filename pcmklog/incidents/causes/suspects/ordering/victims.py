@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S
 from pcmklog.incidents.causes.suspects.ordering.lacks import (
     Lack,
     UsedThing,
@@ -96,7 +96,7 @@ def _date_need(failure: Failure) -> float:
     if failure.has_spoken:
         return failure.error.at
     if failure.operation == "start" and failure.result and failure.result.timed_out:
-        return min(failure.at, failure.subject.began + SLACK_S + FIRST_USE_S)
+        return min(failure.at, failure.subject.began + ROUNDING_S + FIRST_USE_S)
     return failure.at
 
 

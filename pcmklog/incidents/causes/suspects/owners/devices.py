@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import BASELINE_S, ROUNDING_S, SAME_ATTEMPT_S
 from pcmklog.incidents.causes.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.questions import SLACK_S, Case
+from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.owners.providers import list_providers
 from pcmklog.incidents.claims.base import cite
@@ -27,9 +28,7 @@ if TYPE_CHECKING:
 
 Attempt = list[AgentError]
 
-SAME_ATTEMPT_S = 2.0
 MOVE_S = 60.0  # from the plan of a move to the last error that it explains, where its end is not logged
-QUIET_S = 600.0  # before and after it, in which another failed connection shows that the move was not the reason
 PARAMETERS: dict[DeviceValue, tuple[str, ...]] = {
     "plug": ("plug", "port"),
     "login": ("username", "login"),
@@ -49,7 +48,7 @@ def list_attempts(store: Store, finding: Finding) -> list[Attempt]:
     for episode in list_fencing_episodes(store) if list_agent_errors(store) else ():
         began, ended = episode.began, episode.rows[-1].ts
         if began and ended and not episode.successes and any(row.id in evidence for row in episode.failures):
-            errors = select_agent_errors(store, began - SLACK_S, ended + SLACK_S)
+            errors = select_agent_errors(store, began - ROUNDING_S, ended + ROUNDING_S)
     own = (one for one in errors if one.agent == errors[0].agent)
     return split_runs(own, lambda last, one: (one.ts or 0.0) - (last.ts or 0.0) <= SAME_ATTEMPT_S)
 
@@ -80,7 +79,7 @@ def find_moving_address(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
     for thing in sorted(one for one in set.intersection(*named) if one.kind == "address"):
         cib = case.load_cib(first.ts)
         moves = [one for one in store.events("resource.move_planned") if _provides(cib, one.fields["rsc"], thing)]
-        near = select_agent_errors(store, (first.ts or 0.0) - QUIET_S, (last.ts or 0.0) + QUIET_S)
+        near = select_agent_errors(store, (first.ts or 0.0) - BASELINE_S, (last.ts or 0.0) + BASELINE_S)
         failures = [one.ts or 0.0 for one in near if _has_value(one.text, thing.value)]
         owners = {one.fields["rsc"] for one in moves}
         arrivals = [run.since for run in list_runs(store) if run.resource in owners and run.since]

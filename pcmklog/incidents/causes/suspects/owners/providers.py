@@ -6,8 +6,9 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
-from pcmklog.incidents.causes.questions import SLACK_S, Case
+from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import OwnerState, conclude
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
 ABSENT_PATH = ("missing file", "missing or unreadable", "permission", None)
 """The classes of errors that an empty mount point leads to."""
 LOCK_FILE = compile_lazily(r"(?i)\.(?:lock|lck|pid)$|/lock$")
-SETTLED_S = 5.0  # a provider that ran so long before the line of an error may have been there in time
+PROVIDER_READY_S = 5.0  # a provider that ran so long before the line of an error may have been there in time
 
 
 class Provider(NamedTuple):
@@ -78,7 +79,9 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
         if provider.resource == error.resource or not is_missed:
             continue
         runs = [run for run in list_runs(case.store) if run.resource == provider.resource and run.role == "started"]
-        began = at - SLACK_S if finding.operation == "monitor" else subject.began + SLACK_S  # a monitor's is not logged
+        began = (
+            at - ROUNDING_S if finding.operation == "monitor" else subject.began + ROUNDING_S
+        )  # a monitor's is not logged
         state = describe_provider_state(runs, node, began, at, is_start=finding.operation == "start")
         if state == "elsewhere" and (is_remote or are_colocated(cib, error.resource, provider.resource)):
             continue
@@ -88,7 +91,7 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
         if is_of_primary and is_ordered_after(cib, provider.resource, error.resource):
             continue
         usable = (run for run in runs if is_remote or run.node == node)
-        is_doubtful = any(run.covers(error.at - SETTLED_S) and run.covers(at) for run in usable)
+        is_doubtful = any(run.covers(error.at - PROVIDER_READY_S) and run.covers(at) for run in usable)
         proof = next((run.since_event or run.until_event for run in runs if (run.until or inf) >= subject.since), None)
         claim = conclude(
             "OwnerNotReady",
