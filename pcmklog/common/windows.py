@@ -32,11 +32,17 @@ OUTPUT_DELAY_S = 3.0
 TRAILING_LINES_S = 3.0
 """The last lines of a process or node can be dated this long after its end, because they were still in transit."""
 
+OVERTAKING_S = 0.5
+"""systemd can report the end of a process this long before the process's last message reaches the log."""
+
 SAME_RESULT_S = 5.0
 """All daemons and nodes report one result within this time, as it passes from the executor to the CIB and the DC."""
 
 CLOCK_NOISE_S = 0.05
 """A smaller difference between two clocks cannot be measured, because messages take about this long to be logged."""
+
+MIN_JUMP_S = 1.0
+"""A smaller step of a clock is an ordinary correction by the time daemon."""
 
 ORDER_STEP_S = 0.001
 """An event that has the same timestamp as its cause is moved by this much, so that it is sorted after the cause."""
@@ -128,6 +134,9 @@ USUAL_MONITOR_S = 60.0
 MONITOR_DELAY_S = 300.0
 """A monitor detects a fault within this time, which allows for a long interval and for the monitor's timeout."""
 
+FIRST_MONITOR_S = 3.0
+"""The first monitor has its result within this time after a start, because it does not wait for its interval."""
+
 PROBATION_S = 30.0
 """A resource that fails this soon after its start has hardly passed a monitor, so the start did not repair it."""
 
@@ -139,6 +148,12 @@ SLOW_JOB_S = 1.0
 MEMBER_LIST_DELAY_S = 2.0
 """A node logs the members and the quorum of a new membership within this time after the membership has formed."""
 
+LOCAL_LOSS_REPORTS_S = 3.0
+"""The daemons of one node report the same loss of a peer within this time."""
+
+ORDERLY_LEAVE_S = 5.0
+"""The peers drop a node within this time after its shutdown, because they do not have to wait for the token."""
+
 SAME_LOSS_S = 10.0
 """All members report the same change of membership within this time."""
 
@@ -147,6 +162,9 @@ MEMBERSHIP_LINES_S = 30.0
 
 LOSS_DETECTION_S = 120.0
 """The peers drop a silent node within this time, which covers a token timeout of 50 seconds and its consensus."""
+
+QUORUM_LOSS_STOPS_S = 15.0
+"""A partition that has lost quorum usually stops its resources within this time."""
 
 PEER_DISCOVERY_S = 30.0
 """A Corosync that can reach its peers has joined them within this time.  knet needs some pings to bring a link up."""
@@ -165,6 +183,9 @@ STONITH_TIMEOUT_S = 60.0
 FENCING_RESULT_S = 180.0
 """A fencing operation has its result within this time, which allows for retries and for SBD's wait after the reset."""
 
+NOTIFICATION_S = 2.0
+"""The result of a fence device normally reaches the cluster within this time."""
+
 FENCING_RACE_S = 30.0
 """Two nodes can both carry out their requests to fence each other if the requests are at most this far apart."""
 
@@ -175,6 +196,9 @@ LOSS_TO_FENCING_S = 600.0
 
 SYSLOG_START_S = 5.0
 """The syslog daemon dates earlier messages by its own start, so the first lines of a boot can be this far off."""
+
+SYSLOG_AFTER_COROSYNC_S = 2.0
+"""The syslog daemon can start this long after a cluster daemon of the same boot, because nothing orders them."""
 
 EARLY_BOOT_LINES_S = 10.0
 """A log can have other lines of a boot this long before the line that identifies the boot."""
@@ -187,6 +211,9 @@ BOOT_TO_CLUSTER_S = 600.0
 
 LONGEST_BOOT_S = 1800.0
 """A boot that waits for several timeouts of systemd can take this long."""
+
+QUICK_REBOOT_S = 30.0
+"""A virtual machine can be booting this soon after its reset, even before its loss or its fencing is reported."""
 
 REBOOT_S = 600.0
 """A server that reboots by itself is back within this time, which includes the tests of its firmware."""
@@ -219,6 +246,9 @@ SURVIVAL_S = 10.0
 
 SAME_ATTEMPT_S = 2.0
 """The messages about one failed attempt follow each other within this time, and a retry comes later."""
+
+SAME_INCIDENT_S = 30.0
+"""Faults of the same nodes that are at most this far apart belong to one incident."""
 
 BURST_GAP_S = 60.0
 """A longer pause ends a burst, in which one fault is logged again and again."""

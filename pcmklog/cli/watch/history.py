@@ -18,9 +18,8 @@ from typing import Any, NamedTuple
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident, DetectedLoss, FindingSignature
 from pcmklog.cli.watch.losses import STAGES, LossRecord, LossStage, NodeLoss
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import SAME_INCIDENT_S, SAME_MOMENT_S
 from pcmklog.database import atomic_write
-from pcmklog.incidents.grouping.joins import SAME_INCIDENT_S
 from pcmklog.model import SEVERITIES, PcmklogError
 
 FORMAT = "pcmklog.watch/1"

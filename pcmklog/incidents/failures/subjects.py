@@ -7,7 +7,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LEAD_UP_S, OUTPUT_DELAY_S
+from pcmklog.common.windows import FIRST_MONITOR_S, LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding
@@ -22,7 +22,6 @@ BLOCKING = ("start", "promote")
 """Operations whose failure keeps the resource off the node until it is cleaned up."""
 ASSUMED_OPERATION_S = 30.0  # that an operation is taken to have run if no line says when it began
 LONGEST_RUN_S = 3600.0
-FIRST_MONITOR_S = 3.0  # from a start to the result of the monitor that follows it directly
 GOOD_RUNS = 2
 MIN_STEM = 4
 BEGINNINGS = Query(

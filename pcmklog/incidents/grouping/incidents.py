@@ -14,9 +14,9 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.windows import SAME_INCIDENT_S
 from pcmklog.incidents.grouping import joins
 from pcmklog.incidents.grouping.joins import (
-    SAME_INCIDENT_S,
     SEPARATE_INCIDENTS_S,
     SHARED_FAULT_S,
     STANDING,

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_INCIDENT_S
 from pcmklog.incidents.grouping.outage_owners import list_halts
 from pcmklog.incidents.wording.impact import get_impact
 from pcmklog.model import Finding, Line
@@ -20,7 +21,6 @@ from pcmklog.store import Row
 
 STANDING = "standing"  # the variant of a ban by a failure from before the logs
 SEPARATE_INCIDENTS_S = 600.0  # between a cause and its effect, from which they are two incidents
-SAME_INCIDENT_S = 30.0  # between two faults of the same nodes, below which they are one incident
 SHARED_FAULT_S = 10.0  # within which the same fault on several nodes is one incident
 
 

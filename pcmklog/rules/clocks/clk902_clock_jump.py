@@ -19,7 +19,7 @@ releases, timeouts may expire at once or far too late.
 from collections import Counter
 from collections.abc import Iterator
 
-from pcmklog.common.windows import DAY_S
+from pcmklog.common.windows import DAY_S, MIN_JUMP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -29,7 +29,6 @@ from pcmklog.words import clock, duration
 
 TIME_SERVICES = ("chrony", "ntp", "systemd-timesync")
 MIN_BACKWARD_JUMP_S = 2.0  # timestamps that go back by less may be lines that were written late
-SECONDS = 1.0
 PROXMOX_LOOP_S = 30.0  # that a round of Proxmox VE's HA daemons may take by itself
 JOURNAL_QUEUE_S = 60.0  # for which an entry may wait for a busy journald
 ORDERLY = 3  # times that a log may go back; what does so more often is not in the order of time
@@ -188,7 +187,7 @@ def _seconds(event: Event) -> float | None:
         seconds = float(event.fields.get("seconds", ""))
     except ValueError:
         return None
-    return seconds if abs(seconds) >= SECONDS else None
+    return seconds if abs(seconds) >= MIN_JUMP_S else None
 
 
 def _by(seconds: float) -> str:

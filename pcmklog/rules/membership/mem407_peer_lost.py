@@ -27,6 +27,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.windows import ORDERLY_LEAVE_S
 from pcmklog.database.near import index_by_time
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -37,7 +38,6 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
 from pcmklog.state.membership.member_losses import (
     FOREVER,
-    ORDERLY_LEAVE_S,
     MemberLoss,
     PlannedStops,
     find_partitions,

@@ -28,14 +28,14 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
-from pcmklog.common.windows import BURST_GAP_S
+from pcmklog.common.windows import BURST_GAP_S, QUORUM_LOSS_STOPS_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
-from pcmklog.state.resources.occupancy import QUORUM_LOSS_STOPS_S, find_double_starts
+from pcmklog.state.resources.occupancy import find_double_starts
 from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing

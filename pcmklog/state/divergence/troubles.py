@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import OUTPUT_DELAY_S, REBOOT_S, ROUNDING_S, SAME_MOMENT_S, SYSLOG_START_S
+from pcmklog.common.windows import OUTPUT_DELAY_S, OVERTAKING_S, REBOOT_S, ROUNDING_S, SAME_MOMENT_S, SYSLOG_START_S
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
@@ -19,7 +19,6 @@ from pcmklog.state.sequences.record import LONGEST_FAILING_START_S, SequenceReco
 from pcmklog.store import Store
 from pcmklog.words import join_in_order
 
-END_BEFORE_LAST_WORDS_S = 0.5  # by which the report of an end may precede the last words of the process
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(
     r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability"
@@ -107,7 +106,7 @@ def _place_in_time(trouble: Trouble, others: Sequence[Trouble]) -> float:
     """Return the time of a line; an end comes after the errors of its daemon."""
     at = trouble.line.ts
     own = (other.line.ts for other in others if other.line.program == trouble.daemon) if trouble.end else ()
-    return max([at, *(ts for ts in own if ts <= at + END_BEFORE_LAST_WORDS_S)])
+    return max([at, *(ts for ts in own if ts <= at + OVERTAKING_S)])
 
 
 def mask_numbers(message: str) -> str:

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S, ORDERLY_LEAVE_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows, make_row
@@ -21,7 +21,6 @@ from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Query, Row, Store, once
 
-ORDERLY_LEAVE_S = 5.0  # seconds from the shutdown of a member to the membership without it
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
 ONE_MEMBERSHIP_S = 0.5  # reported back so soon, a peer left and joined at once, as after a pause of the observer

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import MEMBERSHIP_LINES_S
+from pcmklog.common.windows import LOCAL_LOSS_REPORTS_S, MEMBERSHIP_LINES_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import get_first_field, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -15,7 +15,6 @@ from pcmklog.store import Row, Store
 VICTIM_KINDS = ("fenced.victim", "fenced.fencing", "rgmanager.service_taken_over")
 NO_PART, AT_START = "no longer part of the cluster", "post_join_delay"
 MEMBER_FAILED = compile_lazily(r"failed there|resource failure")  # why a node is fenced that is still a member
-LOCAL_LOSS_REPORTS_S = 3.0  # in which the daemons of one node report one loss
 # What says that a node was being shut down, or had been turned off on purpose.
 PLANNED = (
     "node.shutdown_scheduled", "controller.peer_stop_requested", "node.gone_as_planned", "node.expected",

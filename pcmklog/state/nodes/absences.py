@@ -9,11 +9,10 @@ from itertools import count
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.common.windows import EARLY_BOOT_LINES_S, SAME_MOMENT_S
+from pcmklog.common.windows import EARLY_BOOT_LINES_S, ORDERLY_LEAVE_S, QUICK_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row
 from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
-from pcmklog.state.membership.member_losses import ORDERLY_LEAVE_S
 from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
@@ -25,7 +24,6 @@ from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
 AbsenceKind = Literal["shutdown", "lost", "fenced", "failed"]
-QUICK_REBOOT_S = 30.0  # a virtual machine can boot within this time, even before its loss or fencing is reported
 REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
 
 

@@ -9,14 +9,19 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import Any, NamedTuple
 
-from pcmklog.common.windows import LOSS_TO_FENCING_S, MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, SAME_LOSS_S
+from pcmklog.common.windows import (
+    LOSS_TO_FENCING_S,
+    MEMBER_LIST_DELAY_S,
+    MEMBERSHIP_LINES_S,
+    QUICK_REBOOT_S,
+    SAME_LOSS_S,
+)
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
-from pcmklog.state.nodes.absences import QUICK_REBOOT_S
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store

@@ -10,14 +10,14 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import FENCING_RACE_S, LOSS_DETECTION_S, LOSS_TO_FENCING_S, SAME_MOMENT_S
+from pcmklog.common.windows import FENCING_RACE_S, LOSS_DETECTION_S, LOSS_TO_FENCING_S, QUICK_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
-from pcmklog.state.nodes.absences import QUICK_REBOOT_S, Absence, read_absences, select_departures
+from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.nodes.returns import read_returns

@@ -3,11 +3,11 @@
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S, STONITH_TIMEOUT_S
+from pcmklog.common.windows import QUICK_REBOOT_S, SAME_MOMENT_S, STONITH_TIMEOUT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.members import map_node_ids
-from pcmklog.state.nodes.absences import QUICK_REBOOT_S, Absence, read_absences
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker, group_runs

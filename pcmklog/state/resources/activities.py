@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import NOTIFICATION_S
 from pcmklog.database.rows import group_rows
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.fencing.requests import read_fencings
@@ -16,7 +17,6 @@ WaitKind = Literal[
     "detection", "stop", "failed start", "restart",
     "fencing", "election", "delay", "operation", "waiting for a node", "idle", "unexplained",
 ]  # fmt: skip
-NOTIFICATION_S = 2.0  # in which the result of a fence device normally reaches the cluster
 CONTROLLER_WAITS = Query(
     requires="controller.state | controller.timer",
     sql="""

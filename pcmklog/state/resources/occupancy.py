@@ -12,7 +12,7 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import QUORUM_LOSS_STOPS_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.requests import read_effective_fencings
@@ -42,7 +42,6 @@ where kind = 'controller.resource_active_at_stop' and fields->>'when' like 'shut
 order by ts, id
 """,
 )
-QUORUM_LOSS_STOPS_S = 15.0  # that a partition without quorum may take to stop its resources
 MANAGING_ROLES = ("messaging", "mcp", "controller", "executor")
 
 

@@ -17,11 +17,11 @@ from itertools import count
 from math import inf
 from typing import ClassVar
 
+from pcmklog.common.windows import SYSLOG_AFTER_COROSYNC_S
 from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.host.boots.sequence_steps import SYSLOG_AFTER_COROSYNC_S
 from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
 from pcmklog.state.sequences.daemon_run import (
     MCP,

@@ -10,7 +10,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common import packaged
-from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S
+from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S, SYSLOG_AFTER_COROSYNC_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
@@ -20,7 +20,6 @@ from pcmklog.state.sequences.record import FIRST_STARTS_S, SequenceRecord, list_
 from pcmklog.store import Row, Store, once
 
 HOST_STEP_S = 10.0  # in which a step of the host belongs to a sequence without a boot or a shutdown of the host
-SYSLOG_AFTER_COROSYNC_S = 2.0  # by which the syslog daemon may come up after Corosync
 UNIT_KINDS = {
     "startup": ("unit.starting", "unit.started", "unit.finished", "systemd.target_reached"),
     "shutdown": ("unit.stopping", "unit.stopped"),

@@ -1,10 +1,9 @@
 """Whether a node that fell silent left anything that may say why."""
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LOSS_DETECTION_S
+from pcmklog.common.windows import LOCAL_LOSS_REPORTS_S, LOSS_DETECTION_S
 from pcmklog.model import Finding
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.membership.reported_losses import LOCAL_LOSS_REPORTS_S
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.store import Store
