@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from pcmklog.common.windows import CLOCK_NOISE_S, ROUNDING_S
+from pcmklog.common.windows import CLOCK_NOISE_S, MINUTE_S, ROUNDING_S
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault
@@ -179,7 +179,7 @@ def list_broken_orders(sequence: Row) -> list[BrokenOrder]:
 
 def format_seconds(seconds: float) -> str:
     """Format a duration with no more digits than a reader compares: `0.4 s`, `22 s`, `2 min 01 s`."""
-    if seconds >= 2 * wording.MINUTE:
+    if seconds >= 2 * MINUTE_S:
         return wording.format_exact_duration(seconds)
     return f"{round(seconds, 1 if seconds < 10 else 0):g} s"
 
@@ -192,7 +192,7 @@ def format_offset(seconds: float, *, is_coarse: bool = False) -> str:
 
 def format_gap(seconds: float, *, is_coarse: bool) -> str:
     """Format the time between two steps for a table, in whole seconds if a log has no more."""
-    if not is_coarse or seconds >= wording.MINUTE:
+    if not is_coarse or seconds >= MINUTE_S:
         return wording.format_exact_duration(seconds)
     return f"{round(seconds)} s" if seconds >= 1 else "< 1 s"
 
