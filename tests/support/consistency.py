@@ -6,6 +6,7 @@ from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.report.narrative.impact import NO_OUTAGE
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.tables import FAULTS
 from tests.support.chart_invariants import list_chart_faults
 from tests.support.down_invariants import ALL_CLEAR, list_untold_outages
@@ -24,6 +25,8 @@ LAST_LINE_S = 4.0
 PAUSES = (None, "machine", "all-silent", "corosync-alone")
 DATED_BY_ITS_END = {*(("MEM405", variant) for variant in PAUSES), ("SYS960", "crash-dump")}
 """Codes and variants whose title says that their time is when they were over: a pause, and the saving of a dump."""
+REACTIONS_TO_HANGS = ("ORD102", "ORD113", "FRK208")
+"""Codes of what happens because a startup or shutdown does not finish."""
 ASKED_LOGS = re.compile(
     r"the logs of (?P<nodes>.+?)(?: from (?P<since>(?:[\d-]+|\w{3} \d+) [\d:]+) to (?P<until>[\d:]+))?"
 )
@@ -141,13 +144,23 @@ def _causes_after_effects(report):
         if _is_after(effect["at"], effect["until"]):
             yield f"{effect['id']} {effect['code']} ends before it begins"
         for cause in (by_id[name] for name in effect["caused_by"]):
-            is_told_late = (cause["code"], cause["variant"]) in DATED_BY_ITS_END
-            if not is_told_late and _is_after(cause["at"], effect["until"] or effect["at"]):
+            if _is_after(cause["at"], effect["at"]) and not _may_be_dated_later(cause, effect):
                 yield f"{cause['code']} at {cause['at']} is the cause of {effect['code']} at {effect['at']}"
     for incident in report["incidents"]:
         for said in (incident["diagnosis"] or {}).get("statements", ()):
             if said["role"] in {"trigger", "cause"} and _is_after(said["at"], incident["ended"]):
                 yield f"the {said['role']} of {incident['id']} at {said['at']} is after its end, {incident['ended']}"
+
+
+def _may_be_dated_later(cause, effect):
+    """Return whether the times of two findings do not show which fault came first."""
+    if (cause["code"], cause["variant"]) in DATED_BY_ITS_END:
+        return True
+    if _is_after(cause["at"], effect["until"] or effect["at"]):
+        return False
+    # A wrong setting or version is dated by its first sign.  A wait is dated by its start, and is blocked later.
+    is_blocked_wait = effect["code"] in load_graph().lasting and cause["code"] not in REACTIONS_TO_HANGS
+    return cause["code"].startswith(("CFG", "VER")) or is_blocked_wait
 
 
 def _returns_before_losses(report):

@@ -452,13 +452,26 @@ def _gap(cause: Finding, effect: Finding, edge: Edge) -> float | None:
         return 0.0
     if effect.at is None:
         return 0.0 if edge.by == "line" else None
-    if effect.code in load_graph().lasting and effect.until is not None and effect.at <= cause.at <= effect.until:
+    if _began_during_hang(cause, effect) and not _can_result_from(cause, effect):
         return 0.0
     if effect.at - cause.at < edge.after:
         return None
     if cause.until is not None and cause.at <= effect.at <= cause.until:
         return 0.0
     return effect.at - cause.at
+
+
+def _began_during_hang(finding: Finding, hang: Finding) -> bool:
+    """Return whether a fault began during a wait or a hang, which is dated by its start and may be blocked later."""
+    if hang.code not in load_graph().lasting or finding.at is None or hang.at is None or hang.until is None:
+        return False
+    return hang.at <= finding.at <= hang.until
+
+
+def _can_result_from(finding: Finding, hang: Finding) -> bool:
+    """Return whether a hang can explain a fault that began during it.  The order in time then decides the direction."""
+    edges = (edge for edge in load_graph().edges.get(finding.code, ()) if edge.cause == hang.code)
+    return any(edge.allows(hang) and _is_in_reach(edge, hang, finding) for edge in edges)
 
 
 def _descends(finding: str, ancestor: str, parents: dict[str, str]) -> bool:

@@ -96,6 +96,11 @@ def test_what_comes_into_a_stop_that_hung_may_be_its_cause():
     assert found == {"ORD108": "RSC801", "RSC801": None}
 
 
+def test_a_consequence_of_a_hang_is_not_its_cause():
+    found = parents(finding("ORD108", at=100.0, until=220.0), finding("ORD102", at=160.0))
+    assert found == {"ORD108": None, "ORD102": "ORD108"}
+
+
 def test_a_cause_that_lasts_fits_as_long_as_it_lasts():
     assert parents(finding("FRK201", at=0.0, until=5000.0), finding("RSC803", at=4000.0))["RSC803"] == "FRK201"
 
