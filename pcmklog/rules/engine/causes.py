@@ -15,6 +15,7 @@ from itertools import product
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import GRAVE, SAYS_WHY, SEVERITIES, Finding, Link
 from pcmklog.parsers.resource_names import strip_instance
@@ -24,9 +25,7 @@ from pcmklog.rules.engine.periods import Periods
 from pcmklog.rules.engine.strict_toml import read_section
 from pcmklog.state.disruptions import Disruptions
 
-STAMP_SLACK = 2.0  # seconds: stamps of whole seconds, and witnesses that write late
-MAX_LEAD_S = 1.0  # by which an effect may be stamped before its cause, since stamps are cut to seconds
-LONG = 60.0  # seconds that a fault lasts from which on it may be a cause at any time
+LASTING_CAUSE_S = 60.0  # a fault that lasts longer may be a cause at any time
 
 
 @dataclass(frozen=True)
@@ -153,7 +152,7 @@ def load_graph() -> Graph:
         for rank, entry in enumerate(table.entries("edge")):
             entry.require("cause", "effect", "within")
             terms = (
-                entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -MAX_LEAD_S), rank,
+                entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -ROUNDING_S), rank,
                 entry.flag("same_node"), entry.flag("dated"), entry.get("variant", ""), entry.get("daemon", ""),
                 entry.choice("by", tuple(BASES)), entry.flag("forces"), entry.flag("one_fault"),
                 entry.get("effect_variant", ""),
@@ -346,7 +345,9 @@ class _Dated:
     """Findings of one code, from which those near a moment are taken without a look at all others."""
 
     def __init__(self, findings: Sequence[Finding]) -> None:
-        self._always = [f for f in findings if f.at is None or (f.until is not None and f.until - f.at > LONG)]
+        self._always = [
+            f for f in findings if f.at is None or (f.until is not None and f.until - f.at > LASTING_CAUSE_S)
+        ]
         once = {f.id for f in self._always}
         self._dated = sorted((f for f in findings if f.id not in once), key=lambda f: f.at or 0.0)
         self._times = [f.at or 0.0 for f in self._dated]
@@ -360,7 +361,7 @@ class _Dated:
         last = max(
             effect.at - edge.after, effect.until or effect.at if effect.code in load_graph().lasting else effect.at
         )
-        first = bisect_left(self._times, effect.at - edge.within - LONG)
+        first = bisect_left(self._times, effect.at - edge.within - LASTING_CAUSE_S)
         yield from self._dated[first : bisect_right(self._times, last)]
 
 

@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import LINK_TEST, Finding
-from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark, load_graph
+from pcmklog.rules.engine.causes import is_fault, is_remark, load_graph
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.planned import has_lost_service
 from pcmklog.state.procedures.model import STEP_REACTION_S, Procedure, Work
@@ -47,7 +48,7 @@ def _still_halts(store: Store, fault: Finding) -> bool:
         return False
     down = (date_by_request(row) for row in list_outages(store) if row.ended is None and row.form not in NO_SERVICES)
     has_stopped = any(
-        row.source == fault.node and -STAMP_SLACK <= row.began - fault.at <= QUORUM_STOP_S for row in down
+        row.source == fault.node and -SAME_MOMENT_S <= row.began - fault.at <= QUORUM_STOP_S for row in down
     )
     return has_stopped and find_running_pacemaker(store, fault.node, "mcp") is not None
 
@@ -88,7 +89,7 @@ def _is_during(finding: Finding, work: Work) -> bool:
     """Return whether a finding began then; the end of a quiet node is dated by its last line, however old."""
     if finding.at is None:
         return False
-    since, until = work.began - STAMP_SLACK, work.ended + STEP_REACTION_S
+    since, until = work.began - SAME_MOMENT_S, work.ended + STEP_REACTION_S
     if since <= finding.at <= until:
         return True
     has_ended_then = since <= (finding.until or finding.at) <= until
