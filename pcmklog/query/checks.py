@@ -1,16 +1,18 @@
 """The answer of `pcmklog check`: one dictionary, and its text."""
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pcmklog.database.internal_errors import list_failed_parts
-from pcmklog.model import PcmklogError
+from pcmklog.incidents.causes.diagnose import diagnose_incident
+from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.answer_writer import render_blocks
 from pcmklog.query.changed_options import list_changed_options
 from pcmklog.query.check_text import write_checks
 from pcmklog.query.examined import Examined
-from pcmklog.query.missed_orders import find_missed_orders
 from pcmklog.report import wording
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
@@ -19,8 +21,9 @@ from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
-from pcmklog.rules.checks.setup import Setup, Trap
+from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.history import describe_omissions
 from pcmklog.state.placement.reasons import drop_made_up
@@ -30,6 +33,8 @@ from pcmklog.words import local, shown_in
 Section = dict[str, Any]
 MAX_PROOFS = 4
 MAX_NOTES = 2  # in a refusal
+
+MAX_DIAGNOSED = 10
 
 
 def check_clusters(done: Examined) -> Section:
@@ -65,10 +70,10 @@ def _refuse_false_pass(done: Examined, answer: Section) -> None:
 def _list_setups(done: Examined) -> Iterator[tuple[str | None, Setup]]:
     """Yield the name and the setup of each cluster."""
     for part in done.parts:
-        missed = find_missed_orders(part.store, done.incidents, part.localize_findings())
+        missed = _find_missed_orders(part.store, done.incidents, part.localize_findings())
         yield part.name, Setup(part.store, part.findings, [*missed])
     if not done.parts:
-        yield None, Setup(done.store, done.findings, [*find_missed_orders(done.store, done.incidents, done.findings)])
+        yield None, Setup(done.store, done.findings, [*_find_missed_orders(done.store, done.incidents, done.findings)])
 
 
 def _check_cluster(setup: Setup, name: str | None) -> Section:
@@ -190,3 +195,30 @@ def render_json(answer: Mapping[str, Any]) -> str:
 def render_text(answer: Mapping[str, Any], width: int, *, colour: bool = False) -> str:
     """Render the checks as text: problems, the effect of losing each node, then passed and skipped checks."""
     return render_blocks(write_checks(answer), width, colour=colour)
+
+
+def _find_missed_orders(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding]
+) -> Iterator[MissedOrder]:
+    """Diagnose the last incidents of a cluster with a fault in a boot or a shutdown, and yield what they missed."""
+    by_id = {one.id: one for one in findings if not one.is_only_quoted}
+    own = sorted((one for one in incidents if one.root in by_id), key=lambda one: one.began or 0.0)
+    in_reboots = [one for one in own if any(_is_in_reboot(store, by_id[name]) for name in one.findings)]
+    for incident in in_reboots[-MAX_DIAGNOSED:]:
+        for claim in diagnose_incident(store, incident, by_id).claims:
+            if isinstance(claim, UnitStartedLate | UnitStoppedFirst) and claim.node and claim.at is not None:
+                yield MissedOrder(
+                    phase="boot" if isinstance(claim, UnitStartedLate) else "shutdown",
+                    node=claim.node,
+                    ts=claim.at,
+                    unit=claim.unit,
+                    resource=claim.resource,
+                    proofs=claim.evidence,
+                    is_proven=claim.role != "candidate",
+                )
+
+
+def _is_in_reboot(store: Store, finding: Finding) -> bool:
+    if finding.severity == "info" or finding.node is None or finding.at is None:
+        return False
+    return find_phase(store, finding.node, finding.at) is not None

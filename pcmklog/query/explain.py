@@ -16,7 +16,6 @@ from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
-from pcmklog.query.explain_lessons import format_lessons
 from pcmklog.query.explain_options import describe_options
 from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.query.explain_services import describe_agent_line, describe_service
@@ -24,9 +23,12 @@ from pcmklog.report.agent_lines import TAG
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
+from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import write_plain_step
+from pcmklog.rules.engine.needs import Need
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import Excuse, list_excuses
+from pcmklog.rules.engine.tables import GENERAL_TEXTS, Lesson
 from pcmklog.rules.known.matching import Match, NoSetup, Record, is_harmless, match_problems
 from pcmklog.rules.known.table import Problem, list_problems
 from pcmklog.rules.known.wording import search_wording
@@ -43,6 +45,9 @@ MAX_NEARBY = 60  # lines on either side, which may confirm a problem or rule it 
 EVENTS = "select line, template, daemon, level, text from raw_event order by line"
 UNWRAPPED = ("wording", "source", "function", "releases", "rules")
 Rows = Iterable[tuple[str, str]]
+
+RULE_PAGE_WIDTH = 120
+INIT_SYSTEMS = {"systemd": "systems with systemd", "sysv": "systems with init scripts"}
 
 
 class LineExplanation(NamedTuple):
@@ -142,7 +147,7 @@ def describe_rule(code: str, rules: Sequence[Rule], shell: str | None = None) ->
     page = find_documentation(found.code)
     more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
     heading = f"{found.code} {found.name} ({found.severity})"
-    lessons = format_lessons(found.table.lessons)
+    lessons = _format_lessons(found.table.lessons)
     return f"{heading}\n\n{found.write_page(shell).strip()}\n{lessons}\n## Detectors\n{found.detectors}\n{more}"
 
 
@@ -232,3 +237,32 @@ def _format_rows(rows: Rows) -> str:
             parts = textwrap.wrap(text, WIDTH - LABEL_WIDTH, break_long_words=False, break_on_hyphens=False)
         lines += (f"  {'' if at else label:{LABEL_WIDTH - 2}}{part}\n" for at, part in enumerate(parts))
     return "".join(lines)
+
+
+def _format_lessons(lessons: Iterable[Lesson]) -> str:
+    """Return the section for the page of a rule; nothing if none of its lessons has a source."""
+    items = dict.fromkeys(_format_lesson(lesson) for lesson in lessons if lesson.source and _join_texts(lesson))
+    return "".join(("\n## Lessons\n", *items)) if items else ""
+
+
+def _join_texts(lesson: Lesson) -> str:
+    texts = (getattr(lesson, key).replace("[no kernel log] ", "") for key in GENERAL_TEXTS)
+    return " ".join(" ".join(texts).split())
+
+
+def _format_lesson(lesson: Lesson) -> str:
+    scope = "; ".join(map(_describe_need, lesson.needs)) or "all versions and stacks"
+    paragraphs = (("- ", _join_texts(lesson)), ("  ", f"Applies to: {scope}"), ("  ", f"Source: {lesson.source}"))
+    return "".join(
+        textwrap.fill(text, RULE_PAGE_WIDTH, initial_indent=indent, subsequent_indent="  ", break_on_hyphens=False)
+        + "\n"
+        for indent, text in paragraphs
+    )
+
+
+def _describe_need(need: Need) -> str:
+    if need.key == "stack":
+        return f"stack {' or '.join(need.wanted)}"
+    if need.key == "init":
+        return INIT_SYSTEMS[str(need.wanted)]
+    return Environment().describe_undecided({need.key: need.wanted})

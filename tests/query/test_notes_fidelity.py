@@ -12,7 +12,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 from pcmklog import analyze, pipeline
-from pcmklog.cli.fleet.conclusions import format_conclusions
+from pcmklog.cli.fleet.like import format_conclusions
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render

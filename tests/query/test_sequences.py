@@ -12,9 +12,8 @@ from pcmklog.cli.serve.tools import Tools
 from pcmklog.incidents.sequences.faults import map_faults
 from pcmklog.incidents.sequences.missing import list_missing_sequences
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.sequences.answer import ask_sequences
+from pcmklog.query.sequences.answer import ask_sequences, is_aimed_at
 from pcmklog.query.sequences.profile import build_sequence_profile
-from pcmklog.query.sequences.requests import is_aimed_at
 from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries

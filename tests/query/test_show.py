@@ -13,8 +13,8 @@ from pcmklog.ingest.files import read
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
 from pcmklog.privacy.standins import StandIns
-from pcmklog.query.show.alignment import list_changes
 from pcmklog.query.show.answer import show_place
+from pcmklog.query.show.comparison import list_changes
 from pcmklog.query.show.output import render_json, render_text
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report.privacy.secrets.masking import HIDDEN

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.query.show.outputs import is_system_state
+from pcmklog.query.show.reader import is_system_state
 
 
 @pytest.mark.parametrize(

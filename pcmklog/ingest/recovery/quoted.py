@@ -8,7 +8,8 @@ Since the update Corosync main process was not scheduled for 4987.3 ms on node 2
 They are looked for only where somebody analyses one text that has nothing else to read.
 """
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from itertools import islice
 from typing import NamedTuple
@@ -16,7 +17,6 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Template
 from pcmklog.ingest.files.cluster_lines import SYSTEM_FAMILIES, UNSIGNED
-from pcmklog.ingest.recovery import inside
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import has_only_examples
@@ -64,6 +64,12 @@ STATEMENT = compile_lazily(
 WORD_BEFORE = compile_lazily(rb"\[?(?P<host>[A-Za-z][\w.-]*)\]?[ \t]*(?::[ \t]|[ \t])[ \t]*")
 COUNT = compile_lazily(rb"(\d{1,9})(?: ?(?:x|\xc3\x97|times?))?[ \t]+")  # `node1: 1234 Retransmit List`
 BEHIND_TIME = compile_lazily(rb"[\])]?(?:[ \t:|-]|\xe2\x80[\x93\x94])*")
+
+HOLES = {"int": rb"-?\d+", "word": rb"[^\s<>%]+?", "": rb"[^\s<>%](?:[^\n<>%]{0,80}?[^\s<>%])??"}
+# What ends a message that may end with anything: the end of a sentence, or a word in another script.
+ENDS = rb"(?=[.,;:!?)\]]*(?:\s*$|[.,;!?)\]]\s)|\s*(?:[\"`\xc2]|\xe2\x80|\xe3\x80[\x81\x82\x8d]|\xef\xbc|\xef\xbd))"
+BEFORE = rb"(?<![\w/.%-])"
+BLANK = compile_lazily(r"[ \t]+")
 
 
 class QuotedMessage(NamedTuple):
@@ -120,7 +126,7 @@ class QuotedMessageFinder:
         behind = (found.end() for found in islice(COLON.finditer(line), MAX_COLONS))
         if place := next(((at, len(line)) for at in behind if self.parse_message(line[at:])), None):
             return [place]
-        place = inside.find_message(line, self._find_candidates(line))
+        place = _find_message(line, self._find_candidates(line))
         return [place] if place and self.parse_message(line[slice(*place)]) else []
 
     def _parse_only_message(self, line: bytes) -> QuotedMessage | None:
@@ -218,3 +224,32 @@ def _guess_program(template: Template | None, text: bytes) -> bytes:
     spoken_of = OF_CLUSTER.search(text) or template.kind.startswith(UNSIGNED)
     fits = (name for name in template.emitter if spoken_of or daemons.get_family(name) not in SYSTEM_FAMILIES)
     return next(fits, "").encode()
+
+
+# ----------------------------------------------------------------------
+# Find messages in the middle of a sentence, without quotation marks, by their templates alone.
+#
+# Since the update we see Corosync main process was not scheduled for 4987.3 ms on node 2.
+
+
+def _find_message(line: bytes, templates: Iterable[Template]) -> tuple[int, int] | None:
+    """Return the span of the most specific known message inside a line, among the given templates."""
+    for template in sorted(templates, key=lambda template: -template.rank):
+        if template.distinct and (found := _compile_template(template).search(line)):
+            return found.span()
+    return None
+
+
+@lru_cache(1000)
+def _compile_template(template: Template) -> re.Pattern[bytes]:
+    """Compile a template for use inside a line: its holes are short, and anything may follow."""
+    first, *rest = HOLE.split(template.text)
+    parts = [_escape_words(first)]
+    for type_, after in zip(rest[1::3], rest[2::3], strict=True):
+        hole = HOLES[type_ or ""] if parts != [b""] else rb"[^\s\"'(<>%:]+"
+        parts.append(b"(?>" + hole + (_escape_words(after) if after.strip() else ENDS) + b")")
+    return re.compile(BEFORE + b"".join(parts) + rb"(?![A-Za-z0-9_%])")
+
+
+def _escape_words(text: str) -> bytes:
+    return rb"[ \t]+".join(re.escape(word.encode()) for word in BLANK.split(text))

@@ -2,33 +2,42 @@
 
 The ring id of a membership is the best anchor: every member logs it within milliseconds; a message with its answer is
 as good (`sync/causal_bounds.py`).  A difference of whole hours is a zone unless lines prove the zones of both, the rest
-is an offset.  Equal ids in two clusters prove nothing (`sync/coincidences.py`).  Without a common event the clock of a
+is an offset.  Equal ids in two clusters prove nothing.  Without a common event the clock of a
 node is not known, and taken as right.  A clock whose offset changes from one sync point to the next drifts
 (`sync/drift_fit.py`) or was set (`sync/unsteady.py`).  A line of whole seconds is not before what stands above it in
 its file (`sql/within.sql`).  At last no effect stands before its cause, as far as that is open
 (`sync/causal_order.py`).
 """
 
-from collections import deque
-from collections.abc import Callable, Mapping
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Mapping
+from itertools import pairwise
+from math import sqrt
 from statistics import median
 from types import MappingProxyType
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import CLOCK_NOISE_S, MAX_ZONE_DIFFERENCE_S, ZONE_STEP_S
 from pcmklog.ingest.files.excerpts import may_be_unordered
+from pcmklog.ingest.identity.clusters import LISTED, SHOWN
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.ingest.time.sync.causal_order import enforce_causal_order
 from pcmklog.ingest.time.sync.clock_models import EventOffset, LinearDrift, SteppedClock
-from pcmklog.ingest.time.sync.coincidences import drop_coincidences
-from pcmklog.ingest.time.sync.residuals import (
-    Residuals,
-    compute_residuals,
-    compute_typical_residuals_ms,
-    estimate_clock_errors,
+from pcmklog.ingest.time.sync.sync_points import (
+    CONFIRMING_POINTS_S,
+    MAX_ANCHOR_DISTANCE_S,
+    SyncPoint,
+    SyncPoints,
+    compute_typical_offset,
+    estimate_error_s,
+    find_sync_points,
+    group_simultaneous,
+    select_for_drift,
+    select_for_offset,
 )
-from pcmklog.ingest.time.sync.sync_points import SyncPoints, compute_typical_offset, find_sync_points, select_for_offset
 from pcmklog.ingest.time.sync.unsteady import (
     ClockModel,
     compute_unsteady_offsets,
@@ -38,10 +47,20 @@ from pcmklog.ingest.time.sync.unsteady import (
     save_unsteady_clocks,
 )
 from pcmklog.store import Store
+from pcmklog.words import NOBODY
 
 ZONED = "select node from node_zone where proof in ('epoch', 'given')"
 MIN_ZONE_S = 1800.0  # zones reach from UTC-12 to UTC+14
 WHOLE_NOISE_S = 2.0  # timestamps of whole seconds: a smaller offset may be the cut of the timestamp
+
+MAX_UNPROVED_OFFSET_S = 86400.0  # between two nodes of which nothing says whether they belong together
+NAMED = """
+select distinct e.node, coalesce(a.node, n.name) as name
+from event e cross join unnest([e.fields->>'node', e.fields->>'target', e.fields->>'origin']) as n(name)
+left join node_alias a on a.host = n.name
+where e.node is not null and n.name is not null
+"""
+NO_NAME = compile_lazily(rf"\d*|\W.*|{NOBODY}|none|null|unknown")  # node ids are the same in all clusters too
 
 
 class ClockOffset(NamedTuple):
@@ -83,7 +102,7 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
     nodes = [row.node for row in store.rows("select distinct node from event where node is not null order by node")]
     bounds = causal_bounds.find_causal_bounds(store) if len(nodes) > 1 else []
     shared = find_sync_points(store, causal_bounds.find_round_trips(bounds)) if len(nodes) > 1 else {}
-    sync_points = drop_coincidences(store, shared)
+    sync_points = _drop_coincidences(store, shared)
     caveats = {node: count_unsteady_peers(sync_points, node, nodes) for node in nodes}
     pairs = {pair: select_for_offset(points) for pair, points in sync_points.items()}
     zoned = {row.node for row in store.rows(ZONED)}
@@ -103,7 +122,7 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
         save_unsteady_clocks(
             store, reference, models, solution.used, solution.turned, {c.node: c.zone_s for c in clocks}
         )
-    residuals = compute_typical_residuals_ms(solution.beside, pairs)
+    residuals = _compute_typical_residuals_ms(solution.beside, pairs)
     store.insert(
         "clock",
         {
@@ -152,7 +171,7 @@ def _solve(
     clocks = [c._replace(offset_s=given[c.node], zone_s=0.0) if c.node in given else c for c in clocks]
     shifts_by_node = compute_unsteady_offsets(store, models)
     constant = {c.node: c.offset_s + c.zone_s for c in clocks}
-    beside = compute_residuals(sync_points, constant, shifts_by_node)
+    beside = _compute_residuals(sync_points, constant, shifts_by_node)
     return _Solution(
         clocks,
         reference,
@@ -161,7 +180,7 @@ def _solve(
         shifts_by_node,
         constant,
         beside,
-        estimate_clock_errors(beside, reference),
+        _estimate_clock_errors(beside, reference),
     )
 
 
@@ -248,3 +267,114 @@ def _summarize_clock(
     if is_reference or abs(offset) < (CLOCK_NOISE_S if sharp else WHOLE_NOISE_S) or not mine:
         offset = 0.0
     return ClockOffset(node, round(offset, 3), zone, None, sum(map(len, mine.values())), None)
+
+
+class Residual(NamedTuple):
+    """A sync point, and by how many seconds it is off."""
+
+    point: SyncPoint
+    by: float
+
+
+def _compute_residuals(
+    sync_points: SyncPoints, constant: Mapping[str, float], event_offsets: Mapping[str, Iterable[EventOffset]]
+) -> Residuals:
+    """Return what the offsets leave unexplained of the sync points of each two nodes."""
+    at = {shift.event: shift.ahead for shifts in event_offsets.values() for shift in shifts}
+    return {
+        (node, peer): [
+            Residual(p, p.ahead - at.get(p.event, constant[node]) + at.get(p.peer_event, constant[peer]))
+            for p in points
+        ]
+        for (node, peer), points in sync_points.items()
+    }
+
+
+Residuals = dict[tuple[str, str], list[Residual]]
+
+
+def _compute_typical_residuals_ms(found: Residuals, pairs: SyncPoints) -> dict[str, float]:
+    """Return by how many milliseconds the sync points of each node are typically off."""
+    off: dict[str, list[float]] = defaultdict(list)
+    for pair, rows in found.items():
+        steady = {*pairs[pair]}
+        off[pair[0]] += [abs(one.by) for one in rows if one.point in steady]
+    return {node: round(median(by) * 1000, 1) for node, by in off.items() if by}
+
+
+def _estimate_clock_errors(found: Residuals, reference: str | None) -> dict[str, float]:
+    """Return by how many seconds each clock may be wrong against the reference, within its sync points.
+
+    That is how far its sync points of one time are off at most, and how far they are so by themselves, twice the
+    standard error of all of them.  What sync points with a third node are off more than those is laid to the clock of
+    that node.
+    """
+    every: dict[str, dict[str, float]] = defaultdict(dict)
+    for (node, peer), rows in found.items():
+        if node != reference:
+            every[node][peer] = _estimate_error(rows)
+    known = {node: others[reference] for node, others in every.items() if reference in others}
+    return {
+        node: round(max(known.get(node, 0.0), *(error - known.get(peer, 0.0) for peer, error in others.items())), 3)
+        for node, others in every.items()
+    }
+
+
+def _estimate_error(rows: list[Residual]) -> float:
+    by = {one.point: one.by for one in rows}
+    groups = group_simultaneous(select_for_drift([*by]))
+    off = max(abs(median(by[point] for point in group)) for group in groups)
+    return off + 2 * median(estimate_error_s(group) for group in groups) / sqrt(len(groups))
+
+
+# ----------------------------------------------------------------------
+# Reject the sync points of nodes that are not in one cluster.
+#
+# Ring ids count up from the same start in every cluster, and so do the lines that come with them.  An equal id proves
+# an offset only if something else shows that the two nodes belong together.
+
+
+def _drop_coincidences(store: Store, pairs: SyncPoints) -> SyncPoints:
+    """Return the sync points without those of node pairs for which they may be a coincidence."""
+    doubtful = [pair for pair, points in pairs.items() if not _is_beyond_chance(points)]
+    if not doubtful:
+        return pairs
+    known, shorten = _collect_known_names(store), get_host_keys(store).shorten
+    dropped = set()
+    for pair in doubtful:
+        first, second = (known[shorten(node)] | {shorten(node)} for node in pair)
+        know_others = len(first) > 1 and len(second) > 1
+        is_far = min(abs(point.ahead) for point in pairs[pair]) > MAX_UNPROVED_OFFSET_S
+        if first.isdisjoint(second) and (know_others or is_far):
+            dropped.add(pair)
+    return {pair: points for pair, points in pairs.items() if pair not in dropped}
+
+
+def _is_beyond_chance(points: list[SyncPoint]) -> bool:
+    """Return whether the clocks agree at one point but for their zones, or two distant ones give one offset."""
+    if any(abs(point.ahead) < MAX_UNPROVED_OFFSET_S and _is_zone(point.ahead) for point in points):
+        return True
+    return any(
+        b.logged - a.logged > CONFIRMING_POINTS_S and abs(b.ahead - a.ahead) <= MAX_ANCHOR_DISTANCE_S
+        for a, b in pairwise(points)
+    )
+
+
+def _is_zone(seconds: float) -> bool:
+    return abs(seconds - round(seconds / ZONE_STEP_S) * ZONE_STEP_S) <= CONFIRMING_POINTS_S
+
+
+def _collect_known_names(store: Store) -> dict[str, set[str]]:
+    """Return for each node the nodes that its lines name, or that a configuration or status lists with it."""
+    known: dict[str, set[str]] = defaultdict(set)
+    shorten = get_host_keys(store).shorten
+    for row in store.rows(NAMED):
+        if not NO_NAME.fullmatch(name := shorten(row.name)):
+            known[shorten(row.node)].add(name)
+    places: dict[str, set[str]] = defaultdict(set)
+    for row in (*store.rows(LISTED), *store.rows(SHOWN)):
+        places[row.place].add(shorten(row.member))
+    for members in places.values():
+        for member in members:
+            known[member] |= members
+    return known

@@ -14,18 +14,20 @@ import numpy as np
 from pcmklog.common.decoding import decode_part
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame, read_texts
-from pcmklog.database.rows import sort_rows
+from pcmklog.database.rows import add_columns, coalesce, group_rows, sort_rows
 from pcmklog.ingest.files.blocks import count_lines, find_line_bounds
+from pcmklog.ingest.files.excerpts import may_be_unordered
 from pcmklog.ingest.files.markers import Marker
-from pcmklog.ingest.time.chunk_spans import list_chunk_spans
-from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes, measure_clock_spread, read_line_hosts
+from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.model import Line
-from pcmklog.parsers import formats
+from pcmklog.parsers import Layout, apply_layout, formats, unwrap_blocks
+from pcmklog.parsers.chain import read_layout
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.timestamps.columns import BlockStart, read_timestamps
+from pcmklog.parsers.transform import Context
 from pcmklog.store import Row, Store, once
 from pcmklog.words import IN_UTC, Zone
 
@@ -40,6 +42,10 @@ COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", 
 
 
 FindRanges = Callable[[bytes], Iterable[tuple[int, int]]]
+
+EXPORTS = ("table", "json-records", "journal-json", "journal-export")
+NEXT_JOURNAL_RECORD = b"\n\n__CURSOR="
+Span = tuple[int, int]
 
 
 class RawLine(NamedTuple):
@@ -294,7 +300,7 @@ def _get_unpacked(_store: Store) -> dict[int, ChunkLines]:
 
 def make_readable(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span] = ()) -> bytes:
     """Return the text of a chunk as the scanner saw it, line for line."""
-    shown = b"" if is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
+    shown = b"" if is_usual(chunk) else _unwrap_chunk(store, chunk, text, wanted)
     return shown if shown and count_lines(shown) == count_lines(text) else strip_terminal_codes(text)
 
 
@@ -337,5 +343,109 @@ def _get_block_start(chunk: Row) -> BlockStart:
 @once_per_bundle
 def _get_spans(store: Store) -> list[Row]:
     return sort_rows(
-        list_chunk_spans(store, MAX_DISORDER_S + measure_clock_spread(store)), "since", "source", "first_line"
+        _list_chunk_spans(store, MAX_DISORDER_S + measure_clock_spread(store)), "since", "source", "first_line"
     )
+
+
+# ----------------------------------------------------------------------
+# Convert a stored chunk of a text with a layout (an export, a mail) to log lines again, line for line.
+#
+# A chunk from the middle of an export lacks the names of its columns, so it is converted as the beginning of its file
+# says.  That takes five times as long as to read a log, so callers name the parts that they need.
+
+
+def _unwrap_chunk(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span] = ()) -> bytes:
+    """Return the log lines of a chunk; if `wanted` has ranges of its bytes, in order, other lines may be empty."""
+    known = _get_layouts(store)
+    if chunk.source not in known:
+        known[chunk.source] = _detect_export(store, chunk)
+    if (export := known[chunk.source]) is None:
+        return b"".join(readable for _, readable in unwrap_blocks([text], strip_terminal_codes))
+    layout, when = export
+
+    def convert(lines: bytes) -> bytes:
+        return b"".join(readable for _, readable in apply_layout(layout, [lines], strip_terminal_codes, Context(when)))
+
+    is_document = chunk.format == "json-records" and not text.partition(b"\n")[0].rstrip(b", \r").endswith(b"}")
+    if not wanted or len(layout.steps) > 1 or is_document:
+        return convert(text)
+    records = [*_widen_to_records(chunk.format, text, wanted)]
+    converted = iter(convert(b"".join(text[begin:end] for begin, end in records)).split(b"\n"))
+    lines: list[bytes] = []
+    done = 0
+    for begin, end in records:
+        lines += [b""] * text.count(b"\n", done, begin)
+        lines += [next(converted) for _ in range(text.count(b"\n", begin, end))]
+        done = end
+    return b"\n".join(lines) + b"\n" * (text.count(b"\n", done) + 1)
+
+
+@once
+def _get_layouts(_store: Store) -> dict[int, tuple[Layout, float | None] | None]:
+    """Return the results of `_detect_export` by source, as far as they were needed."""
+    return {}
+
+
+def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | None:
+    """Return the layout of an export of several chunks, and when it was written; None for any other source."""
+    chunks = group_rows(store.chunks, "source")[chunk.source] if chunk.format in EXPORTS else []
+    if len(chunks) < 2:
+        return None
+    texts = (decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line"))
+    when = next(source.mtime for source in store.sources if source.id == chunk.source)
+    layout, head = read_layout(texts, strip_terminal_codes, when)
+    if layout.names[:1] != [chunk.format]:
+        return None
+    first, *others = layout.steps
+    return Layout((first._replace(sample=first.sample or strip_terminal_codes(head[0])), *others)), when
+
+
+def _widen_to_records(form: str, text: bytes, wanted: Sequence[Span]) -> Iterator[Span]:
+    """Yield the ranges of the whole records that the wanted ones touch, without overlap."""
+    done = 0
+    for begin, end in wanted:
+        if end < done:
+            continue
+        if form == "journal-export":
+            own = text.rfind(NEXT_JOURNAL_RECORD, done, begin + 1)
+            above = text.rfind(
+                NEXT_JOURNAL_RECORD, done, max(own, 0)
+            )  # fields before MESSAGE have the time of that one
+            first = above + 2 if above >= 0 else done
+            stop = at + 2 if (at := text.find(NEXT_JOURNAL_RECORD, end)) >= 0 else len(text)
+        else:
+            first, stop = max(text.rfind(b"\n", 0, begin) + 1, done), text.find(b"\n", end) + 1 or len(text)
+        if form == "table":  # a quoted cell may have several lines
+            first = done if text.count(b'"', done, first) % 2 else first
+            is_open = text.count(b'"', first, stop) % 2
+            while is_open and stop < len(text):
+                start, stop = stop, text.find(b"\n", stop) + 1 or len(text)
+                is_open ^= text.count(b'"', start, stop) % 2
+        yield first, stop
+        done = stop
+
+
+def _list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
+    """Yield the chunks of logs with their times; an unsteady clock and a repeated hour widen the `slack`."""
+    logs = {row.id: row for row in store.sources if row.role == "log" and row.same_as is None}
+    for chunk in store.chunks:
+        if (log := logs.get(chunk.source)) is None or chunk.last_local is None:
+            continue
+        clock = get_own_clock(store, log.node)
+        local_times = [
+            None if local is None else compute_local_time(local, year, log.base_year)
+            for local, year in ((chunk.first_local, chunk.first_year), (chunk.last_local, chunk.last_year))
+        ]
+        first, last = (
+            None if shown is None else clock.estimate(shown, own)
+            for shown, own in zip(local_times, (chunk.first_zone, chunk.last_zone), strict=True)
+        )
+        if ends := [end for end in (first, last) if end is not None]:
+            if chunk.lines == log.lines and log.first_ts is not None and may_be_unordered(store):
+                ends += [log.first_ts, log.last_ts]
+            wide = clock.swing_s + max(clock.measure_ambiguity(one) for one in local_times if one is not None) + slack
+            yield add_columns(
+                chunk, above=log.first_line - 1, path=log.path, format=log.format, node=log.node,
+                base_year=log.base_year, slack=wide, first_local_time=coalesce(*local_times),
+                first_ts=first, last_ts=last, since=min(ends) - wide, until=max(ends) + wide,
+            )  # fmt: skip

@@ -2,7 +2,7 @@
 
 epoch     lines of the file in which a daemon tells the seconds since 1970
 stamps    other files of the node, or of its peers, or the dates of failed operations tell the year of the same days
-text      a full date in a paste is of the same days, or is that of the mail (`written_dates.py`)
+text      a full date in a paste is of the same days, or is that of the mail
 mail      the log is no younger than a mail that was written long after it
 near      the other files of the node, or of all nodes, are of that year; this one was copied long after
 part      the same log, rotated, goes on in a file whose year is proved
@@ -14,13 +14,16 @@ files     nothing but that it is no younger than the file (`rotation.py`)
 
 from calendar import isleap
 from collections import Counter
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from functools import lru_cache
+from typing import NamedTuple
 
-from pcmklog.common.windows import DATE_TOLERANCE_S, MAX_UTC_OFFSET_S
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import DATE_TOLERANCE_S, DAY_S, MAX_UTC_OFFSET_S
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.time.rotation import read_date_in_name
-from pcmklog.ingest.time.written_dates import WrittenDate, find_written_dates
 from pcmklog.model import Note
 from pcmklog.store import Query, Row, Store
 
@@ -79,6 +82,28 @@ from failure join source s on s.id = failure.source
 where year(named) between 2000 and 2200 group by s.id, s.node order by s.id
 """
 EPOCHS = "select node, min(epoch) as first, max(epoch) as last from epoch_line group by node"
+
+MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+MONTH = rf"(?P<name>(?i:{'|'.join(MONTHS)}))[a-z]{{0,6}}\.?"
+YEAR = r"(?P<year>(?:19|20)\d\d)(?!\d|\.\d)"
+DAY = r"(?P<day>[0-3]?\d)(?:st|nd|rd|th)?"
+ANY_YEAR = compile_lazily(r"(?<!\d)(?:19|20)\d\d(?!\d)|wrote:")
+SPELLINGS = (
+    compile_lazily(r"(?<![\d.])(?P<year>(?:19|20)\d\d)(?P<mark>[-/.])(?P<month>[01]\d)(?P=mark)(?P<day>[0-3]\d)(?!\d)"),
+    compile_lazily(rf"\b{MONTH} +{DAY},?(?: +\d\d:\d\d:\d\d(?: [A-Z]{{2,5}}){{0,2}})? +{YEAR}"),
+    compile_lazily(rf"(?<![\d:]){DAY}\.?[ /-]{MONTH},?[ /-]{YEAR}"),
+    compile_lazily(rf"(?<![\d./])(?P<day>[0-3]?\d)[./-](?P<month>[01]?\d)[./-]{YEAR}"),
+    compile_lazily(rf"(?<![\d./])(?P<month>[01]?\d)/(?P<day>[0-3]?\d)/{YEAR}"),
+    compile_lazily(r"\bOn (?P<month>[01]?\d)/(?P<day>[0-3]?\d)/(?P<year>\d\d)[, ]"),
+    compile_lazily(r"\bOn (?P<day>[0-3]?\d)/(?P<month>[01]?\d)/(?P<year>\d\d)[, ]"),
+)
+UNRELATED = compile_lazily(
+    r"(?i)\bbuil[dt]\b|compiled|#\d+\S* SMP|version|release|copyright|expir|not ?(?:after|before)|valid (?:until|from)"
+)
+LATER = compile_lazily(
+    r"^[>\s*]*(?:(?:Date|Sent|Posted|Reported|Created|Datum|Gesendet)\b|On |Am |Le )|wrote:|Last updated"
+)
+EARLIER = compile_lazily(r"last-rc-change|last-failure|last-failed| returned '| could not be executed ")
 
 
 def resolve_years(store: Store, given: int | None) -> None:
@@ -280,3 +305,43 @@ def compute_local_time(local: float, year: int, base_year: int | None) -> float 
     if year >= YEARLESS:
         return local
     return None if base_year is None else move_to_year(local, base_year + year)
+
+
+# ----------------------------------------------------------------------
+# Take the year of a pasted log from the full dates around it and in its messages.
+#
+# A date of the log's own days proves the year.  So does a mail or a status from some weeks later, and a failure from
+# some weeks before.  A mail from long after only limits the year; the date of a build or a certificate says nothing.
+
+
+class WrittenDate(NamedTuple):
+    """Noon of a date in a text, and by how many days the log may precede or follow it."""
+
+    at: float
+    days_before: int = 2
+    days_after: int = 2
+    is_limit: bool = False  # whether the log is not younger, however old
+
+    def fits(self, first: float, last: float) -> bool:
+        """Return whether a log from `first` to `last` is near enough for the date to prove its year."""
+        return first - self.days_after * DAY_S <= self.at <= last + self.days_before * DAY_S
+
+
+def find_written_dates(lines: Iterable[str]) -> Iterator[WrittenDate]:
+    """Yield the full dates in some lines; one whose day and month may be swapped comes in both readings."""
+    for line in lines:
+        if not ANY_YEAR.search(line) or UNRELATED.search(line):
+            continue
+        for at in _parse_dates(line):
+            if LATER.search(line):
+                yield WrittenDate(at, days_before=60, is_limit=True)
+            else:
+                yield WrittenDate(at, days_after=31) if EARLIER.search(line) else WrittenDate(at)
+
+
+def _parse_dates(line: str) -> Iterator[float]:
+    for found in (found for spelling in SPELLINGS for found in spelling.finditer(line)):
+        name, year = found.groupdict().get("name"), int(found["year"])
+        month = MONTHS.index(name.lower()) + 1 if name else int(found["month"])
+        with suppress(ValueError):
+            yield datetime(year + 2000 * (year < 100), month, int(found["day"]), 12, tzinfo=UTC).timestamp()

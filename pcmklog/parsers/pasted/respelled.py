@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from itertools import pairwise
 
-from pcmklog.parsers.pasted.host_hints import find_host
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import NOBODY, Finder
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.days import choose_order, describe_ambiguity, get_day
@@ -21,6 +21,17 @@ from pcmklog.parsers.transform import Context
 
 HALF_A_DAY = 12
 SAMPLED_LINES = 400  # lines
+
+LABELS = compile_lazily(rb"(?im)^[^\w\n]{0,4}common labels:(.*)$")
+HOST = rb"(?P<host>[A-Za-z0-9][\w.-]*)"
+LABEL = compile_lazily(rb"(?i)(?<![\w.-])(?:_?host(?:_?name)?|nodename|node|instance)\"?[:=][ ]?\"?" + HOST)
+PROMPT = compile_lazily(
+    rb"(?m)^[ \t]*(?:\[?[\w.-]+@" + HOST + rb"[^\]#$\n]{0,80}\]?[ ]?[#$]|(?P<suse>[A-Za-z][\w.-]*):\S* ?#)"
+    rb"[ \t]+(?P<command>[^\n]+)$"
+)
+OWN_LOG = compile_lazily(
+    rb"(?:sudo )?(?:journalctl\b(?!.* (?:--file|--directory|--merge|-D|-m)\b)|(?!ssh ).*[ ]/var/log/)"
+)
 
 
 def detect(head: bytes) -> bool:
@@ -60,7 +71,7 @@ def describe(head: bytes, context: Context) -> str:
 def _make_finder(lines: Sequence[bytes], when: float | None) -> Finder:
     times = _parse_times(lines)
     first = _guess_first_day(times, when)
-    host = find_host(b"\n".join(lines[:SAMPLED_LINES])) or NOBODY
+    host = _find_host(b"\n".join(lines[:SAMPLED_LINES])) or NOBODY
     return Finder((first.year, first.month, first.day), choose_order(times, when), host)
 
 
@@ -87,3 +98,20 @@ def _advance_day(today: tuple[int, int, int] | None, before: int | None, hour: i
         return today
     next_day = date(*today) + timedelta(days=turn)
     return next_day.year, next_day.month, next_day.day
+
+
+# ----------------------------------------------------------------------
+# Find the host of a log whose lines name none, in the text above them.
+#
+# Common labels: {"host":"alpha","job":"systemd-journal"}          an export of Grafana's Explore
+# [root@alpha ~]# journalctl --no-hostname -u corosync             the prompt of a terminal
+
+
+def _find_host(head: bytes) -> bytes:
+    """Return the name of the host; empty if nothing names it, or several are named."""
+    found = {host["host"] for labels in LABELS.findall(head) if (host := LABEL.search(labels))}
+    if not found:
+        found = {
+            prompt["host"] or prompt["suse"] for prompt in PROMPT.finditer(head) if OWN_LOG.match(prompt["command"])
+        }
+    return found.pop() if len(found) == 1 else b""

@@ -4,6 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import SAME_LOSS_S
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
@@ -16,7 +18,6 @@ from pcmklog.query.notes.entry_keys import (
     resolve_entry,
     split_keys,
 )
-from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.grouping import Group, group_sections
 from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, ZONE_LABELS, split_label
 from pcmklog.query.notes.local_times import describe_local_entry, find_stated_zone
@@ -24,8 +25,11 @@ from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import TIME, read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
+from pcmklog.report import facts
 from pcmklog.report.code_blocks import LIST_MARKER, join_texts
 from pcmklog.report.facts import Report
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.events import IncidentRow, list_incident_rows
 from pcmklog.report.notes.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal
 from pcmklog.report.notes.note_types import (
     TEXT_PARTS,
@@ -41,6 +45,9 @@ from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Stage, plan_actions
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.store import Store
+from pcmklog.timeline.entry import Entry, Proof, load_kinds
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = compile_lazily(r"(?i)(?:no|none|nothing|n/a|-)\.?")
@@ -48,6 +55,11 @@ OMITTED = "The customer's post-mortem omits this text."
 KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
 CITED_EVENT = compile_lazily(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
 BELOW_HEADING = 'below the heading of an incident of this report, such as "## i1"'
+
+JOINING = """
+select id from event where kind = 'node.state' and (fields->>'state') = 'member' and (fields->>'node') = ?
+  and ts between ? and ?
+"""
 
 
 def conclude_notes(
@@ -346,3 +358,51 @@ def _join_prose(fields: Sequence[Field]) -> str:
     """Return the values of a repeated label as paragraphs.  A list with a single item is an ordinary sentence."""
     text = "\n\n".join(field.text for field in fields)
     return text if "\n" in text else LIST_MARKER.sub("", text)
+
+
+def map_other_keys(store: Store, report: IncidentReport) -> dict[str, KeyOfRow]:
+    """Return the row for each citation of a line that shows its event, in any file, and for the second of each row.
+
+    If several rows share a line, the second has the suffix `#2`, as in their own keys.
+    """
+    with report.bind_day():
+        rows = list_incident_rows(IncidentContext(store, report))
+    keys = list_event_keys([row.line for row in rows])
+    proofs = [*_list_proofs(store, report, rows)]
+    meanings: dict[str, list[KeyOfRow]] = {}
+    for (_, place), lines in zip(proofs, store.evidences([proof for proof, _ in proofs]), strict=True):
+        for line in lines:
+            meanings.setdefault(facts.format_location(line._asdict()), []).append(KeyOfRow(keys[place], line.node))
+    for key, row in zip(keys, rows, strict=True):
+        meanings.setdefault(f"{row.line['at'][:19]}Z", []).append(KeyOfRow(key, None))
+    return {
+        citation if number == 1 else f"{citation}#{number}": meaning
+        for citation, candidates in meanings.items()
+        for number, meaning in enumerate(dict.fromkeys(candidates), 1)
+    }
+
+
+def _list_proofs(store: Store, report: IncidentReport, rows: Sequence[IncidentRow]) -> Iterator[tuple[Proof, int]]:
+    """Yield each line with the place of its row, beginning with the lines that are most specific to one row."""
+    findings = {finding.id: finding for finding in report.findings}
+    evidence = [[findings[name].evidence[:MAX_EVIDENCE] for name in row.line.get("findings", ())] for row in rows]
+    for place, row in enumerate(rows):
+        yield from ((proofs[0], place) for proofs in evidence[place] if proofs)
+        yield from ((proof, place) for entry in row.entries for proof in _list_further_witnesses(store, report, entry))
+    for place, row in enumerate(rows):
+        yield from ((proof, place) for entry in row.entries for proof in entry.proofs)
+    for place, row in enumerate(rows):
+        yield from ((proof, place) for proofs in (row.cited, *evidence[place]) for proof in proofs)
+
+
+def _list_further_witnesses(store: Store, report: IncidentReport, entry: Entry) -> Iterator[Proof]:
+    """Yield the lines in which Pacemaker notices or confirms an event that another line dates."""
+    if entry.kind in ("node-joined", "node-rejoined"):
+        yield from (row.id for row in store.rows(JOINING, entry.node, entry.ts - SAME_LOSS_S, entry.ts + SAME_LOSS_S))
+    elif (milestone := load_kinds()[entry.kind].milestone) in ("down", "up"):
+        for outage in (claim.outage for claim in report.outages if claim.outage.resource == entry.details.resource):
+            members = (outage, *outage.members)
+            if milestone == "down" and int(outage.began) == int(entry.ts):
+                yield from (member.began_event for member in members if member.began_event is not None)
+            elif milestone == "up" and outage.ended_proof in entry.proofs:
+                yield from (member.ended_event for member in members if member.ended_event is not None)

@@ -3,8 +3,8 @@
 import csv
 import io
 from collections.abc import Iterator, Sequence
+from itertools import groupby
 
-from pcmklog.query.sequences.repeats import format_ids, group_repeats
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.blocks.model import plain
@@ -26,6 +26,10 @@ NARROWEST, SHORTEST_QUOTE = 40, 20
 NOTHING = "The selected logs have no startup or shutdown of a node."
 
 Cells = list[str]
+
+MIN_TURNS = 3
+MAX_RANGES = 3
+COMPARED = ("outcome", "problem", "stack", "corosync", "pacemaker")
 
 
 def render_sequences(answer: Row, fmt: str = "text", width: int = 100) -> str:
@@ -91,7 +95,7 @@ def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:
     rows += (
         [
             "✗" if entry["is_faulty"] else "",
-            format_ids([entry, *repeats]),
+            _format_ids([entry, *repeats]),
             entry["node"],
             entry["kind"],
             _format_clock(entry["began"], entry["began"] if day else None),
@@ -100,7 +104,7 @@ def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:
             entry["asked_by"] or "",
             describe_outcome(entry) + _describe_repeats(entry, repeats) + _cite_findings(entry),
         ]
-        for entry, *repeats in group_repeats(entries)
+        for entry, *repeats in _group_repeats(entries)
     )
     when = f"{day}, times in {answer['timezone']}" if day else f"Times in {answer['timezone']}"
     return [f"{when}; {shared}" if shared else when, *notes], rows
@@ -242,3 +246,34 @@ def _write_csv(answer: Row) -> str:
 
 def _flatten_step(step: Row) -> Row:
     return {**step, **(step["evidence"] or {}), **{f"good_{key}": value for key, value in (step["good"] or {}).items()}}
+
+
+def _group_repeats(entries: Sequence[Row]) -> list[list[Row]]:
+    """Return the entries of each row, in order.  Faulty ones of a node and kind share one while they end alike."""
+    places: dict[tuple[str, str], list[int]] = {}
+    for place, entry in enumerate(entries):
+        places.setdefault((entry["node"], entry["kind"]), []).append(place)
+    rows: list[list[int]] = []
+    for own in places.values():
+        for _, (*turns,) in groupby(own, key=lambda place: [entries[place][key] for key in COMPARED]):
+            first = entries[turns[0]]
+            if len(turns) >= MIN_TURNS and first["is_faulty"] and first["id"]:
+                rows.append(turns)
+            else:
+                rows += ([place] for place in turns)
+    return [[entries[place] for place in row] for row in sorted(rows)]
+
+
+def _format_ids(entries: Sequence[Row]) -> str:
+    """Return the ids of a row; a missing shutdown has none.
+
+    >>> _format_ids([{"id": f"s{number}"} for number in (2, 3, 4, 7)])
+    's2-s4,s7'
+    """
+    ids = [entry["id"] for entry in entries if entry["id"]]
+    ranges = []
+    for _, (first, *rest) in groupby(enumerate(ids), key=lambda pair: int(pair[1][1:]) - pair[0]):
+        ranges.append(f"{first[1]}-{rest[-1][1]}" if rest else first[1])
+    if len(ranges) > MAX_RANGES:
+        ranges[MAX_RANGES - 1 : -1] = ["..."]
+    return ",".join(ranges) or "-"

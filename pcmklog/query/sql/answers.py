@@ -22,8 +22,7 @@ from pcmklog.database.tuning import allow_sparse_arrays, open_database
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
 from pcmklog.query.sql.syntax import parse_select
-from pcmklog.query.sql.text_patterns import infer_text_patterns
-from pcmklog.query.sql.text_use import may_see_text
+from pcmklog.query.sql.text_patterns import infer_text_patterns, may_see_text
 from pcmklog.report.privacy.secrets.configured import is_secret_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
 from pcmklog.report.privacy.secrets.masking import HIDDEN

@@ -1,17 +1,19 @@
 """Questions in SQL to a database that reaches no file but its own, no network and no variable of Python."""
 
+import re
 import shutil
 import weakref
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
+from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import duckdb
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
-from pcmklog.query.sql.errors import explain_sql_error
 from pcmklog.words import IN_UTC, Zone
 
 BATCH = 20_000
@@ -36,6 +38,19 @@ where database_name = 'memory' and schema_name = 'main' and not internal order b
 
 TIME = "TIMESTAMP WITH TIME ZONE"
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+
+TABLE = compile_lazily(r"Table with name (\S+) does not exist")
+COLUMN = compile_lazily(r"[Cc]olumn (?:named |with name )?\"([^\"]+)\"")
+PLACE = compile_lazily(r"\n\nLINE (\d+): (.*)\n( *)\^")
+HINT = compile_lazily(r"\n*(Did you mean|Candidate).*", re.DOTALL)
+KIND = compile_lazily(r"^(?:[A-Z][A-Za-z ]+ Error: )+")
+OTHER_NAMES = {
+    "at": "time", "date": "time", "host": "node", "hostname": "node", "message": "text", "msg": "text", "path": "file",
+    "process": "daemon", "program": "daemon", "start": "began", "end": "ended", "timestamp": "time", "ts": "time",
+    "type": "kind", "life": "processes", "sequence": "startups", "service": "resources", "raw": "log", "lines": "log",
+}  # fmt: skip
+"""What people, and the tables behind the views, call these things."""
+FILES_ARE_DISABLED = "file system operations are disabled"
 
 
 class QueryResult(NamedTuple):
@@ -155,9 +170,40 @@ class SqlSession:
             raise self._error(error) from error
 
     def _error(self, error: duckdb.Error) -> PcmklogError:
-        return PcmklogError(explain_sql_error(str(error), {name: [*known] for name, known in self.columns().items()}))
+        return PcmklogError(_explain_sql_error(str(error), {name: [*known] for name, known in self.columns().items()}))
 
 
 def escape_sql_path(path: Path) -> str:
     """Escape a path for use inside an SQL string literal."""
     return str(path).replace("'", "''")
+
+
+def _explain_sql_error(text: str, known: Mapping[str, Sequence[str]]) -> str:
+    """Turn a DuckDB error into one sentence that suggests similar names; `known` has the columns of each view."""
+    if FILES_ARE_DISABLED in text:
+        return "No file can be read or written from SQL; `--format csv --output FILE` writes the answer to a file."
+    place = PLACE.search(text)
+    said = HINT.sub("", KIND.sub("", text.partition("\n\nLINE")[0])).strip().rstrip("!.")
+    if table := TABLE.search(text):
+        return f"DuckDB says: {said}. {_nearest(table[1], [*known], 'The views are')}"
+    if column := COLUMN.search(text):
+        asked = place[2] if place else ""
+        inside = [name for name in known if re.search(rf"\b{name}\b", asked)] or [*known]
+        columns = [*dict.fromkeys(each for name in inside for each in known[name])]
+        every = f"The columns of {inside[0]} are" if len(inside) == 1 else ""
+        return f"DuckDB says: {said}. {_nearest(column[1], columns, every)}"
+    if place:
+        begin = len(place[3]) - len(f"LINE {place[1]}: ")
+        near = place[2][begin:][:30].strip()
+        said += f" (line {place[1]}, near `{near}`)" if near else ""
+    return f"DuckDB says: {said}."
+
+
+def _nearest(name: str, names: Sequence[str], every: str) -> str:
+    """Names that are like this one; all where none is."""
+    plain = name.strip('"').rpartition(".")[2].lower()
+    near = [OTHER_NAMES[plain]] if OTHER_NAMES.get(plain) in names else []
+    near = [*dict.fromkeys([*near, *get_close_matches(plain, names, 3, 0.6)])]
+    if near:
+        return f"Nearest: {', '.join(near)}."
+    return f"{every} {', '.join(names)}." if every else "`describe VIEW` lists the columns of a view."

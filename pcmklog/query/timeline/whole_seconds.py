@@ -12,6 +12,8 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.common.arrays import sort_distinct
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.ingest.time.line_order import LoggedLines, find_earliest_times, place_lines
 from pcmklog.ingest.time.raw_lines import find_chunks
@@ -19,7 +21,6 @@ from pcmklog.query.search.chunk_texts import LineBlock, map_chunks
 from pcmklog.query.search.found_lines import TURN_BITS, Batch, FoundLines, get_log_index, join_lines, separate_batches
 from pcmklog.query.search.line_times import FRACTIONS, TimeReader, classify_stamps
 from pcmklog.query.search.log_search import Scope
-from pcmklog.query.timeline.message_tails import MessageTails
 from pcmklog.report.data.lines.blocks import strip_variables
 from pcmklog.report.data.lines.messages import count_header_words, cut_message, pair_messages
 from pcmklog.state.sequences.late_lines import list_late_lines, map_earliest_times
@@ -32,6 +33,12 @@ MAX_HELD_CHUNKS = 128
 MAX_SHAPES = 20_000  # of lines whose headers are remembered
 SHAPE_CHARACTERS = 130  # from the start of a line; every header ends before that
 LAST_TURN = (1 << TURN_BITS) - 1
+
+SIZES = (32, 16, 8, 4, 1)  # in bytes; a message is compared by the longest tail that it has
+WIDTH = SIZES[0]
+NOT_ASCII = compile_lazily(r"[^\0-\x7f]")
+MULTIPLIERS = np.array([0x9E3779B97F4A7C15, 0xC2B2AE3D27D4EB4F, 0x165667B19E3779F9, 1], np.uint64)
+MASKS = {size: np.frombuffer((b"\xff" * size).rjust(WIDTH, b"\0"), np.uint64) for size in SIZES}
 
 
 class _Windows(NamedTuple):
@@ -187,3 +194,41 @@ def _classify_lines(chunk: Row, block: LineBlock) -> _Neighbours:
 def _number_values(values: Sequence[object]) -> np.ndarray:
     numbers = {value: number for number, value in enumerate(dict.fromkeys(values))}
     return np.fromiter(map(numbers.__getitem__, values), np.int64, len(values))
+
+
+# ----------------------------------------------------------------------
+# Find the lines of a block that may repeat one of some messages, by the last bytes of each message.
+#
+# A message ends where its line ends, or where Pacemaker's detail begins.  To compare only these places is much faster
+# than to compile an automaton for hundreds of messages.
+
+
+class MessageTails:
+    """The hashes of the tails of some messages, as `messages.cut_message` returns them."""
+
+    def __init__(self, messages: Iterable[str]) -> None:
+        tails: dict[int, list[bytes]] = defaultdict(list)
+        for message in {*messages}:
+            if tail := NOT_ASCII.split(message[-WIDTH:])[-1].encode():  # other characters have several encodings
+                tails[next(size for size in SIZES if size <= len(tail))].append(tail.rjust(WIDTH, b"\0"))
+        self._hashes = {size: np.sort(_hash_tails(b"".join(some), size)) for size, some in tails.items()}
+
+    def match_lines(self, block: LineBlock) -> np.ndarray:
+        """Return for each line of a block whether it may have one of the messages."""
+        _, line_ends = block.bounds
+        data = np.frombuffer(bytes(WIDTH + 1) + block.text, np.uint8)
+        ends = np.concatenate((line_ends, np.flatnonzero(data == ord("|")) - (WIDTH + len(" |"))))
+        last_bytes = data[ends + WIDTH]
+        may_match = (last_bytes <= ord(" ")) | (last_bytes > ord("~"))  # after a blank, the true end is further left
+        tails = cut_texts(data, ends + 1, WIDTH).tobytes()
+        for size, known in self._hashes.items():
+            hashes = _hash_tails(tails, size)
+            may_match |= known.take(np.searchsorted(known, hashes), mode="clip") == hashes
+        is_match = np.zeros(len(line_ends), bool)
+        is_match[np.searchsorted(line_ends, ends[may_match])] = True
+        return is_match
+
+
+def _hash_tails(tails: bytes, size: int) -> np.ndarray:
+    """Return a hash of the last `size` bytes of each piece of `WIDTH` bytes."""
+    return np.asarray((np.frombuffer(tails, np.uint64).reshape(-1, len(MULTIPLIERS)) & MASKS[size]) @ MULTIPLIERS)

@@ -1,6 +1,6 @@
 """Answer from an analysed bundle: choose its CIB for a time, and add what the logs know."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
@@ -14,7 +14,8 @@ from pcmklog.query.why.incident import describe_incident, describe_last_incident
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
-from pcmklog.query.why.timeline import add_timeline
+from pcmklog.report.narrative.entries import write_report_rows
+from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.state.cluster_state import find_state
 from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.explain import Placement
@@ -29,6 +30,9 @@ from pcmklog.state.placement.history import (
 )
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.selection import fold_repeats, is_about, select_period
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping.incidents import Incident
@@ -39,6 +43,8 @@ NO_CIB = (
     "The bundle has no CIB{when}, so constraints, meta attributes and node attributes are not known. Send the output "
     "of `cibadmin --query` and the files in /var/lib/pacemaker/pengine of the DC."
 )
+
+MAX_ROWS = 12
 
 
 def ask_bundle(
@@ -124,7 +130,7 @@ def _add_history(answer: Json, store: Store, units: Sequence[str], node: str | N
     subject = answer["subject"]
     explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
     if not list_clusters(store):
-        add_timeline(answer, store, {subject, *units} if subject else (), ts)
+        _add_timeline(answer, store, {subject, *units} if subject else (), ts)
 
 
 def _explain_cib(answer: Json, store: Store, chosen: Input, placement: Placement, ts: float | None) -> None:
@@ -213,3 +219,22 @@ def _list_findings(
         for each in findings
         if each.id in ids
     ]
+
+
+def _add_timeline(answer: Json, store: Store, names: Collection[str], until: float | None) -> None:
+    """Add the last events up to a time: of a node, of a service and its resources, or without names of the cluster."""
+    entries = select_period(read_timeline(store), -inf, inf if until is None else until)
+    rows = [*fold_repeats([entry for entry in entries if not entry.is_routine and _concerns(entry, names)])]
+    answer["timeline"] = write_report_rows(store, rows[-MAX_ROWS:])
+    answer["short_paths"] = [*list_short_paths(store.sources, list_cited_files(answer["timeline"]))]
+    if len(rows) > MAX_ROWS:
+        answer["notes"].append(
+            f"The timeline has the last {MAX_ROWS} of {len(rows):,} events. To list all, run `pcmklog timeline`."
+        )
+
+
+def _concerns(entry: Entry, names: Collection[str]) -> bool:
+    if not names or is_about(entry, names):
+        return True
+    words = " ".join((entry.details.command, *entry.details.changes)).replace(":", " ").replace("=", " ").split()
+    return any(word in names for word in words)

@@ -1,4 +1,4 @@
-"""The periods in which a host ran the cluster under a wrong node name, as `ingest/identity/wrong_names.py` found them.
+"""The periods in which a host ran the cluster under a wrong node name, as `ingest/identity/node_names.py` found them.
 
 All events of such a period have the node's real name.  The wrong name remains in texts, configuration files and CIBs.
 """

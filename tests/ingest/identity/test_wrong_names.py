@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.ingest.identity.wrong_names import ClusterRun, select_misnamed_runs
+from pcmklog.ingest.identity.node_names import ClusterRun, select_misnamed_runs
 from pcmklog.pipeline import assemble_report, examine
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.misnamed import list_misnamed_runs

@@ -5,8 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.ingest.time.written_dates import find_written_dates
-from pcmklog.ingest.time.years import _choose_written_year
+from pcmklog.ingest.time.years import _choose_written_year, find_written_dates
 
 
 def choose_year(line, month=6, day=23):

@@ -19,7 +19,7 @@ from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql import BundleSession
 from pcmklog.query.timeline import rawlines
 from pcmklog.query.timeline.counts import count_batches, count_lines
-from pcmklog.query.timeline.message_tails import MessageTails
+from pcmklog.query.timeline.whole_seconds import MessageTails
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.timeline import Wanted
