@@ -1,4 +1,4 @@
-"""Remove the prefix and suffix that people, programs and pages put around most lines of a log.
+"""Remove the prefix and suffix that people, programs and web pages put around most lines of a log.
 
 > Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
 corosync.log:Nov 02 10:15:01 corosync [TOTEM ] A processor failed, forming new configuration.
@@ -6,7 +6,13 @@ messages-124-Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker
 alpha-1  | Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5
 2026-11-02T09:15:01.123Z "Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5"<br>
 
-A record is looked for in each line; what stands before most of them is taken off the lines without a record too.
+A *record* is the log line itself, from its timestamp to the end of its message.  The work has two steps:
+
+1. `_learn_wrapping` learns which prefix and suffix most records have in a sample of the lines.
+2. `_unwrap_line` removes that prefix and suffix from each line.  It also removes the prefix from a line without a
+   record, such as the continuation of a long message.
+
+`parsers/registry.py` calls `detect`, `apply` and `describe`.
 """
 
 import json
@@ -18,59 +24,71 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import DAY_S, ROUNDING_S
-from pcmklog.parsers.records import ANY_DAY, Finder, FoundRecord
+from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
 
-UNTIMED = Time(0, 0, 0, b"", b"", None, 0)
-QUOTES = (b'"', b"'", b"`", b"\xe2\x80\x9c", b"\xe2\x80\x9e", b"\xe2\x80\x98", b"\xc2\xab")
-ENDING = compile_lazily(
-    rb"(?:[ \t]*(?:</?(?:br|p|div|li|td|tr|span|pre|code)[ /]*>|\\(?:par|line|n|r)?"
-    rb"|[|,;\"'`]|(?<!\$)\$(?=$)|</[\w:-]+>|\xe2\x80[\x98-\x9f]|\xe2\x94[\x80-\xbf]|\xc2\xbb))+"
-    rb"[ \t]*\r?$"
+MIN_PREFIX_SHARE, MIN_SUFFIX_SHARE = 0.5, 0.8
+"""The share of the records that must have a prefix or a suffix.  Messages often end alike, so a suffix needs more."""
+MIN_DATED_PREFIX_SHARE = 0.25
+"""A smaller share is enough for records with a full date, because a date hardly follows other text by accident."""
+MAX_SHORT_SAMPLE_RECORDS = 59
+"""In so short a text, one dated record with a prefix is enough.  The first pasted line may follow a sentence."""
+MAX_SUFFIX_BYTES = 100
+
+ASCII_QUOTES = (b'"', b"'", b"`")
+OPENING_QUOTES = (*ASCII_QUOTES, *(mark.encode() for mark in "“„\N{LEFT SINGLE QUOTATION MARK}«"))
+SUFFIX = compile_lazily(
+    rb"(?:[ \t]*(?:"
+    rb"</?(?:br|p|div|li|td|tr|span|pre|code)[ /]*>"  # a tag of HTML
+    rb"|\\(?:par|line|n|r)?"  # a line break of RTF, of a string literal or of a shell
+    rb"|[|,;\"'`]"  # the end of a table cell, a list item or a string
+    rb"|(?<!\$)\$(?=$)"  # the end of a line in the output of `cat -A`
+    rb"|</[\w:-]+>"  # any closing tag of XML
+    rb"|\xe2\x80[\x98-\x9f]|\xe2\x94[\x80-\xbf]|\xc2\xbb"  # typographic quotes and box-drawing characters, in UTF-8
+    rb"))+[ \t]*\r?$"
 )
-# The last line of a list or string ends otherwise than the others.
-LAST = compile_lazily(rb"[\"'`][ \t]*[\])}]*[,;]?[ \t]*\r?$")
-AROUND = compile_lazily(rb"(?:\*\*|__|~~|\*|_|`)$")  # of one line that a person set apart
-# A sentence that quotes a record goes on behind it.
-SAYS = compile_lazily(rb"(?:^(?=\[)|[A-Za-z\x80-\xff]{2}[,:]?[ \t]+)(\[I?CODE\]|`|\"|\xe2\x80[\x9c\x9e]|\xc2\xab)$")
-ENDS = {
-    b"[CODE]": b"[/CODE]", b"[ICODE]": b"[/ICODE]", b"`": b"`", b'"': b'"', b"\xc2\xab": b"\xc2\xbb",
-    b"\xe2\x80\x9c": b"\xe2\x80\x9d", b"\xe2\x80\x9e": b"\xe2\x80\x9c",
-}  # fmt: skip
-NO_ENDING = f"{ascii_letters}{digits}.)]".encode()  # last letters of most lines, and of no ENDING without a backslash
-MAIL_MARKS = compile_lazily(rb"(?:> ?)+")
-LONGEST_ENDING = 100  # bytes
-FEW = 60  # records: a paste, whose first line may stand behind other words
-PIECES = compile_lazily(rb"\d+|[ \t]+|[^\d \t]+")
+PLAIN_LAST_BYTES = f"{ascii_letters}{digits}.)]".encode()
+"""Most lines end in one of these bytes, whereas a suffix does so only after a backslash.  That saves a slow search."""
+END_OF_LAST_ITEM = compile_lazily(rb"[\"'`][ \t]*[\])}]*[,;]?[ \t]*\r?$")
+"""The suffix of the last line in a list of strings, such as `"]`, where the other lines have `",`."""
+EMPHASIS = compile_lazily(rb"(?:\*\*|__|~~|\*|_|`)$")
+"""The Markdown before a single record that the author has highlighted."""
+QUOTE_IN_SENTENCE = compile_lazily(
+    rb"(?:^(?=\[)|[A-Za-z\x80-\xff]{2}[,:]?[ \t]+)(\[I?CODE\]|`|\"|\xe2\x80[\x9c\x9e]|\xc2\xab)$"
+)
+"""The opening mark of a record that a sentence quotes.  The sentence continues after the closing mark."""
+CLOSING_MARKS = {"[CODE]": "[/CODE]", "[ICODE]": "[/ICODE]", "`": "`", '"': '"', "«": "»", "“": "”", "„": "“"}
+MAIL_QUOTING = compile_lazily(rb"(?:> ?)+")
+PREFIX_PART = compile_lazily(rb"\d+|[ \t]+|[^\d \t]+")
+
+
+class SampleLine(NamedTuple):
+    """A line that contains a record, and the offset at which the record begins."""
+
+    text: bytes
+    record_start: int
+
+    @property
+    def prefix(self) -> bytes:
+        """The text before the record."""
+        return self.text[: self.record_start]
 
 
 class Wrapping(NamedTuple):
-    """The prefix (a regular expression) and the suffix that most lines have around their log record.
+    """What most lines have around their record.  A part that the lines do not share is empty."""
 
-    `quote` is the mark between which a program wrote the records, so that the same mark inside them is escaped.
-    """
-
-    before: re.Pattern[bytes] | None
-    shown: bytes
-    end: bytes
-    quote: bytes
+    prefix_pattern: re.Pattern[bytes] | None
+    example_prefix: bytes
+    suffix: bytes
+    string_quote: bytes  # set if a program wrote each record as a string literal, which therefore contains escapes
 
 
 def detect(head: bytes) -> bool:
     """Return whether many log records have a prefix, or share a suffix."""
-    lines = sample_cluster_lines(head)
-    if not lines:
-        return False
-    finder = Finder(ANY_DAY)
-    found = [(text, record) for text in lines if (record := finder.find(text))]
-    behind = [time for text, record in found if record.start and (time := parse_time(text, record.start) or UNTIMED)]
-    dated = sum(time.month > 0 for time in behind)
-    # A time without a date may be the rest of a damaged one.
-    if (dated and (dated * 4 >= len(found) or len(found) < FEW)) or len(behind) * 2 > len(found):
-        return True
-    return bool(found and _find_common_wrapping(found).end)
+    sample = _sample_records(head)
+    return bool(sample) and (_are_many_prefixed(sample) or bool(_learn_wrapping(sample).suffix))
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
@@ -80,120 +98,167 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if wrapping is None:
-            wrapping = _detect_wrapping(context.sample.split(b"\n") if context.sample else lines, finder)
-        yield b"".join(_unwrap_line(text, wrapping, finder) + b"\n" for text in lines)
+            wrapping = _learn_wrapping(_sample_records(context.sample or b"\n".join(lines), finder))
+        yield b"".join(_unwrap_line(line, wrapping, finder) + b"\n" for line in lines)
 
 
 def describe(head: bytes, _context: Context) -> str:
     """Return a note on the prefix and suffix that were removed from the lines."""
-    wrapping = _detect_wrapping(head.split(b"\n"), Finder(ANY_DAY))
-    places = ((wrapping.shown, "at the beginning"), (wrapping.end, "at the end"))
+    wrapping = _learn_wrapping(_sample_records(head))
+    places = ((wrapping.example_prefix, "at the beginning"), (wrapping.suffix, "at the end"))
     parts = [f"`{text.decode('utf-8', 'replace').strip()}` {place}" for text, place in places if text.strip()]
     return f"Removed from its lines before they were read: {' and '.join(parts)}." if parts else ""
 
 
-def _detect_wrapping(lines: Sequence[bytes], finder: Finder) -> Wrapping:
-    return _find_common_wrapping(
-        [(text, record) for text in sample_cluster_lines(b"\n".join(lines)) if (record := finder.find(text))]
-    )
+# ---------------------------------------------------------------------- step 1: learn the wrapping from a sample
 
 
-def _find_common_wrapping(found: Sequence[tuple[bytes, FoundRecord]]) -> Wrapping:
-    """Return what most of these lines have around their record."""
-    before = Counter(_generalize_prefix(text[: record.start]) for text, record in found)
-    shape, count = before.most_common(1)[0] if before else (b"", 0)
-    common = shape if count * 2 >= len(found) else b""
-    shown = next(
-        (text[: record.start] for text, record in found if _generalize_prefix(text[: record.start]) == common), b""
-    )
-    quoted = any(quote in shown for quote in QUOTES)
-    ends = Counter(_find_ending(text, quoted=quoted) for text, _ in found)
-    end, count = ends.most_common(1)[0] if ends else (b"", 0)
-    common_end = end if count * 5 >= len(found) * 4 and (len(found) > 1 or quoted) else b""
-    quote = next((mark for mark in (b'"', b"'") if mark in shown and mark in common_end), b"")
-    if quote:  # another mark before it ends a name in the message
-        common_end = common_end.lstrip(b"".join(mark for mark in (b'"', b"'", b"`") if mark not in shown))
-    return Wrapping(re.compile(common) if common else None, shown if common else b"", common_end, quote)
+def _sample_records(text: bytes, finder: Finder | None = None) -> list[SampleLine]:
+    """Return a sample of the lines that contain a record of a cluster daemon."""
+    lines = sample_cluster_lines(text)
+    if not lines:
+        return []  # Most files have no such line, and need not load the log formats that a `Finder` uses.
+    finder = finder or Finder(ANY_DAY)
+    return [SampleLine(line, record.start) for line in lines if (record := finder.find(line))]
 
 
-def _generalize_prefix(before: bytes) -> bytes:
-    """Return an expression for such a prefix, in which numbers and runs of blanks may differ."""
-    return b"".join(
-        rb"\d+" if piece[:1].isdigit() else rb"[ \t]+" if piece[:1] in b" \t" else re.escape(piece)
-        for piece in PIECES.findall(before)
-    )
+def _are_many_prefixed(sample: Sequence[SampleLine]) -> bool:
+    prefixed = [line for line in sample if line.prefix]
+    if len(prefixed) > len(sample) * MIN_PREFIX_SHARE:
+        return True
+    # Only records with a date count here.  Before a bare time of day, the "prefix" may be a damaged date.
+    times = (parse_time(line.text, line.record_start) for line in prefixed)
+    dated = sum(1 for time in times if time and time.month)
+    is_short = len(sample) <= MAX_SHORT_SAMPLE_RECORDS
+    return dated > 0 and (is_short or dated >= len(sample) * MIN_DATED_PREFIX_SHARE)
 
 
-def _find_ending(text: bytes, *, quoted: bool) -> bytes:
-    """Return the end of a line that is no part of its message; quotation marks count if `quoted`."""
-    tail = text.rstrip()[-LONGEST_ENDING:]
-    found = None if tail[-1:] in NO_ENDING and b"\\" not in tail else ENDING.search(tail)
-    if not found:
+def _learn_wrapping(sample: Sequence[SampleLine]) -> Wrapping:
+    """Return what most lines of a sample have around their record."""
+    patterns = [_generalize_prefix(line.prefix) for line in sample]
+    pattern = _find_shared(patterns, MIN_PREFIX_SHARE)
+    prefix = sample[patterns.index(pattern)].prefix if pattern else b""
+
+    is_quoted = any(quote in prefix for quote in OPENING_QUOTES)
+    suffix = _find_shared([_find_suffix(line.text, is_quoted=is_quoted) for line in sample], MIN_SUFFIX_SHARE)
+    if len(sample) == 1 and not is_quoted:
+        suffix = b""  # One line cannot show that its last characters are not part of the message.
+
+    string_quote = next((quote for quote in (b'"', b"'") if quote in prefix and quote in suffix), b"")
+    if string_quote:
+        # In `"... of 'vip'"`, the single quote closes a name in the message, so it is not part of the suffix.
+        suffix = suffix.lstrip(b"".join(quote for quote in ASCII_QUOTES if quote not in prefix))
+    return Wrapping(re.compile(pattern) if pattern else None, prefix, suffix, string_quote)
+
+
+def _find_shared(values: Sequence[bytes], min_share: float) -> bytes:
+    """Return the most common value if it makes up at least `min_share` of all values, and otherwise nothing."""
+    if not values:
         return b""
-    end = found[0].strip(b" \t\r")
-    if not quoted:
-        end = end.lstrip(b"\"'`,; \t")
-    return end if quoted or end not in (b",", b";") else b""
+    [(value, count)] = Counter(values).most_common(1)
+    return value if count / len(values) >= min_share else b""
 
 
-def _unwrap_line(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
-    """Remove the wrapping of a line, and the escapes that quoting added."""
-    bare = _strip_wrapping(text, wrapping, finder)
-    return _unescape(bare, wrapping.quote) if wrapping.quote else bare
+def _generalize_prefix(prefix: bytes) -> bytes:
+    r"""Return a regular expression for prefixes that differ from this one only in numbers and runs of blanks.
+
+    >>> _generalize_prefix(b"messages:124: ").decode()
+    'messages:\\d+:[ \\t]+'
+    """
+    return b"".join(
+        rb"\d+" if part.isdigit() else rb"[ \t]+" if part[:1] in b" \t" else re.escape(part)
+        for part in PREFIX_PART.findall(prefix)
+    )
+
+
+def _find_suffix(line: bytes, *, is_quoted: bool) -> bytes:
+    """Return the end of a line that is not part of its message.  `is_quoted` says that the prefix opens a quotation."""
+    tail = line.rstrip()[-MAX_SUFFIX_BYTES:]
+    if tail[-1:] in PLAIN_LAST_BYTES and b"\\" not in tail:
+        return b""
+    found = SUFFIX.search(tail)
+    suffix = found[0].strip(b" \t\r") if found else b""
+    # Without an opening quote in the prefix, quotes and punctuation belong to the message.
+    return suffix if is_quoted else suffix.lstrip(b"\"'`,; \t")
+
+
+# ---------------------------------------------------------------------- step 2: unwrap each line
+
+
+def _unwrap_line(line: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    """Return a line without its prefix and suffix, and without the escapes of a string literal."""
+    text = _remove_prefix(_remove_suffix(line, wrapping.suffix), wrapping, finder)
+    return _unescape(text, wrapping.string_quote) if wrapping.string_quote else text
+
+
+def _remove_suffix(line: bytes, suffix: bytes) -> bytes:
+    if not suffix:
+        return line
+    if line.rstrip().endswith(suffix):
+        return line.rstrip().removesuffix(suffix).rstrip(b" \t")
+    return END_OF_LAST_ITEM.sub(b"", line)
+
+
+def _remove_prefix(line: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    prefix = wrapping.prefix_pattern.match(line) if wrapping.prefix_pattern else None
+    # The usual case comes first, because a search of the whole line could take a time in the prefix for the record.
+    if prefix and finder.exact(line[prefix.end() :]):
+        return _extract_record(line, prefix.end())
+    if record := finder.find(line):
+        return _extract_record(line, record.start) if record.start else line
+
+    # The line has no record, so it is prose or continues the message above it.
+    if MAIL_QUOTING.fullmatch(wrapping.example_prefix) and (quoting := MAIL_QUOTING.match(line)):
+        return line[quoting.end() :]  # A mail program that wraps a quoted line again may change the number of `>`.
+    if prefix:
+        return line[prefix.end() :]
+    # A viewer that wraps long lines indents the continuation by the width of the prefix.
+    width = len(wrapping.example_prefix)
+    return line[width:] if line[:width].isspace() else line
+
+
+def _extract_record(line: bytes, start: int) -> bytes:
+    """Return the record that begins at `start`, without any marks that enclose only this record."""
+    record = line[start:]
+    if opening := QUOTE_IN_SENTENCE.search(line, 0, start):
+        quoted, closing, _ = record.partition(CLOSING_MARKS[opening[1].decode()].encode())
+        is_escaped = quoted.endswith(b"\\")  # such a mark is part of the message
+        if closing and not is_escaped:
+            return quoted.rstrip()
+    if emphasis := EMPHASIS.search(line, 0, start):
+        return record.rstrip().removesuffix(emphasis[0]).rstrip()
+    return _date_by_prefix(line, start) or record
+
+
+def _date_by_prefix(line: bytes, start: int) -> bytes | None:
+    """Return a record that has only a time of day with the full timestamp of its prefix, if both times agree.
+
+    A program that relays a record, such as syslog, puts its own timestamp in front.
+    """
+    begins_with_clock = line.startswith(b":", start + len("HH"))
+    record_time = parse_time(line, start) if begins_with_clock else None
+    if record_time is None or record_time.month:
+        return None
+    prefix_time = parse_time(line)
+    if prefix_time is None or not prefix_time.month:
+        return None
+    delay_s = (_count_seconds_of_day(prefix_time) - _count_seconds_of_day(record_time)) % DAY_S
+    return line[: prefix_time.end] + line[record_time.end :] if delay_s <= ROUNDING_S else None
+
+
+def _count_seconds_of_day(time: Time) -> int:
+    return time.hour * 3600 + int(time.clock[3:5]) * 60 + int(time.clock[6:8])
 
 
 def _unescape(text: bytes, quote: bytes) -> bytes:
-    """Unescape a string of JSON, Python, YAML or CSV."""
+    """Return the content of a string literal of JSON, Python, YAML or CSV."""
     if b"\\" not in text:
-        return text.replace(quote * 2, quote)
-    inside = text.replace(b"\\'", b"'") if quote == b'"' else text.replace(b"\\'", b"'").replace(b'"', b'\\"')
+        return text.replace(quote * 2, quote)  # CSV and YAML double a quote instead of escaping it
+    # Convert the literal to JSON, which does not escape single quotes but must escape double quotes.
+    as_json = text.replace(b"\\'", b"'")
+    if quote != b'"':
+        as_json = as_json.replace(b'"', b'\\"')
     try:
-        return str(json.loads(b'"' + inside + b'"', strict=False)).replace("\n", " ").encode("utf-8", "replace")
+        return str(json.loads(b'"' + as_json + b'"', strict=False)).replace("\n", " ").encode("utf-8", "replace")
     except ValueError:
         return text
-
-
-def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
-    """Remove what stands around the text of a line."""
-    if wrapping.end:
-        whole = text.rstrip()
-        text = whole[: -len(wrapping.end)].rstrip(b" \t") if whole.endswith(wrapping.end) else LAST.sub(b"", text)
-    mark = wrapping.before.match(text) if wrapping.before else None
-    if mark:
-        inner = text[mark.end() :]
-        if finder.exact(inner):
-            return _cut_record(text, mark.end())
-    found = finder.find(text)
-    if found and found.start:
-        return _cut_record(text, found.start)
-    if not found and MAIL_MARKS.fullmatch(wrapping.shown) and (marks := MAIL_MARKS.match(text)):
-        return text[marks.end() :]  # a line that was wrapped again has fewer of them, or more
-    if mark and not found:
-        return text[mark.end() :]
-    # What was broken off at the width of a window is as far to the right as the record above.
-    if not found and wrapping.shown and text[: len(wrapping.shown)].isspace():
-        return text[len(wrapping.shown) :]
-    return text
-
-
-def _cut_record(text: bytes, start: int) -> bytes:
-    """Return the record that begins at `start`, without the marks on both sides of it."""
-    if says := SAYS.search(text, 0, start):
-        inside, end, _ = text[start:].partition(ENDS[says[1]])
-        if end and not inside.endswith(b"\\"):
-            return inside.rstrip()
-    around = AROUND.search(text, 0, start)
-    return text[start:].rstrip().removesuffix(around[0]).rstrip() if around else _keep_date(text, start)
-
-
-def _keep_date(text: bytes, start: int) -> bytes:
-    """Return the record at `start`; one without a date gets the timestamp before it, if their times agree."""
-    inner = parse_time(text, start) if text[start + 2 : start + 3] == b":" else None
-    outer = parse_time(text) if inner and not inner.month else None
-    if not (inner and outer and outer.month and (_count_seconds(outer) - _count_seconds(inner)) % DAY_S <= ROUNDING_S):
-        return text[start:]
-    return text[: outer.end] + text[inner.end :]
-
-
-def _count_seconds(time: Time) -> int:
-    return time.hour * 3600 + int(time.clock[3:5]) * 60 + int(time.clock[6:8])
