@@ -15,6 +15,9 @@ from pcmklog.model import ConfigError, ConfigResult, Setting
 DEEPEST = 64
 ROOT = compile_lazily(rb"<([A-Za-z_][\w.-]*)")
 BYTE_ORDER_MARK = b"\xef\xbb\xbf"
+DECLARES_UTF_16 = compile_lazily(rb"(?i)<\?xml[^>]*utf-16")
+"""`bundle/` has converted such a file to UTF-8, so its declaration is out of date.  Expat decodes all other files."""
+UNKNOWN_ENCODING = expat.errors.codes[expat.errors.XML_ERROR_UNKNOWN_ENCODING]
 PROLOGUE = ((b"<?", b"?>"), (b"<!--", b"-->"), (b"<!", b">"))
 
 
@@ -63,7 +66,7 @@ def read(
 
     `said` gets the text in the elements, in pieces.  `lines` has the number to give for each line, if not its own.
     """
-    parser = expat.ParserCreate(_encoding(data))
+    parser = expat.ParserCreate("utf-8" if DECLARES_UTF_16.match(data) else None)
     stack: list[str] = []
 
     def refuse(*_: object) -> NoReturn:
@@ -90,18 +93,11 @@ def read(
         return (ConfigError(parser.CurrentLineNumber, parser.CurrentColumnNumber + 1, str(error)),)
     except expat.ExpatError as error:
         return (ConfigError(error.lineno, error.offset + 1, _words(error, stack)),)
+    except LookupError, ValueError:
+        if parser.ErrorCode != UNKNOWN_ENCODING:
+            raise
+        return (ConfigError(1, 1, "expected UTF-8 or a single-byte encoding, found the declaration of another"),)
     return ()
-
-
-def _encoding(data: bytes) -> str | None:
-    """The encoding, where that is surer than what the document says: UTF-16 is UTF-8 when it comes here."""
-    if data.isascii():
-        return "utf-8"
-    try:
-        data.decode("utf-8")
-    except UnicodeDecodeError:
-        return None
-    return "utf-8"
 
 
 def _words(error: expat.ExpatError, stack: list[str]) -> str:
