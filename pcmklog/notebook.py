@@ -20,8 +20,8 @@ import plotly.graph_objects as go
 from pcmklog.analyze import Options, Report, answer_sequences, examine, report_with_options
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.query.sql.store_views import StoreViews
-from pcmklog.report.narrative.parts.step_table import name_column
 from pcmklog.report.narrative.prose import spell
+from pcmklog.report.parts.step_table import name_column
 from pcmklog.report.picture import figure
 
 SECONDS = {

@@ -19,9 +19,9 @@ from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.saved import ReuseLevel
 from pcmklog.incidents.explain import MAX_DIAGNOSED
 from pcmklog.incidents.failures.reasons import list_reason_names
-from pcmklog.incidents.findings import baseline
-from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
+from pcmklog.incidents.grouping import baseline
+from pcmklog.incidents.grouping.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.grouping.incidents import find_incidents, renumber_findings
 from pcmklog.incidents.grouping.order import order_by_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -41,8 +41,8 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page.data import PageData
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines, mask_quoted_lines
+from pcmklog.report.data.paths import list_cited_files, list_short_paths
 from pcmklog.report.data.types import Report
-from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.rule import Rule, chosen, rules

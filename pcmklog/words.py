@@ -394,3 +394,17 @@ def count_failed_checks(names: Iterable[str]) -> str:
     """Return how many different checks of the configuration fail, as a clause; nothing if none does."""
     count = len({*names})
     return f"The configuration fails {count} {'check' if count == 1 else 'checks'}" if count else ""
+
+
+def capitalize_clause(clause: str) -> str:
+    """Begin a sentence with a clause; a name, such as that of a node or a path, keeps its spelling."""
+    return (
+        clause[0].upper() + clause[1:]
+        if re.match(
+            r"(?:at|in|on|no|new|the|its|both|during|neither|another|fencing|constraint|maintenance(?= mode)"
+            r"|(?:ordering|location|colocation)(?= constraint )|group(?= \S+ starts )|resources(?= must )"
+            r"|an?(?! (?:was|is|has|had|could|did|and|ran)\b)) ",
+            clause,
+        )
+        else clause
+    )

@@ -6,7 +6,7 @@ import tomllib
 import pytest
 
 from pcmklog.common.user_files import classify_user_file
-from pcmklog.incidents.findings.baseline import Accepted, load_baseline
+from pcmklog.incidents.grouping.baseline import Accepted, load_baseline
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software import facts

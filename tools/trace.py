@@ -6,17 +6,17 @@ import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from pcmklog.incidents.causes.catalogue import Remedy
-from pcmklog.incidents.causes.judge import Verdict
+from pcmklog.incidents.catalogue import Remedy
+from pcmklog.incidents.causes.judging.judge import Verdict
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.trace import Item, Recorder, get_recorder, start_trace
-from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report, examine, explain
 from pcmklog.query.examined import Examined
 from pcmklog.report.data.types import Report
+from pcmklog.report.narrative.clauses.claims import describe_claim
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import escape_controls
 from pcmklog.rules.advice.plan import Action

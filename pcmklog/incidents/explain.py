@@ -7,22 +7,21 @@ from math import inf
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.causes.assessment import ReadLine
-from pcmklog.incidents.causes.first_failure import list_series
+from pcmklog.incidents.causes.grading.first_failure import list_series
 from pcmklog.incidents.causes.kept import Diagnoses
-from pcmklog.incidents.causes.main_cause import choose_main_cause
 from pcmklog.incidents.causes.result import Diagnosis
-from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.base import ReadLine, cite
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
-from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.impact.downtime import list_down_meanwhile
 from pcmklog.incidents.impact.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.impact.operations import list_involved_operations
 from pcmklog.incidents.impact.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
 from pcmklog.incidents.impact.takeovers import list_database_claims
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
+from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.steps.next_step import add_actions
 from pcmklog.incidents.storm import select_abridged_incidents
 from pcmklog.incidents.trace import get_recorder
@@ -276,7 +275,7 @@ def _add_open_stops(store: Store, report: IncidentReport) -> IncidentReport:
 def _add_decisions(store: Store, report: IncidentReport) -> IncidentReport:
     if not (store.has("setting") and report.incident.began):
         return report
-    from pcmklog.incidents.causes.decisions import list_incident_decisions, select_decisions  # noqa: PLC0415 - a paste has none
+    from pcmklog.incidents.impact.decisions import list_incident_decisions, select_decisions  # noqa: PLC0415 - a paste has none
 
     found = list_incident_decisions(store, report.incident, report.findings)
     codes = {finding.code for finding in report.findings}

@@ -7,20 +7,18 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.assessment import Assessment, ReadLine, grade_claims
-from pcmklog.incidents.causes.catalogue import get_entry
-from pcmklog.incidents.causes.first_failure import (
+from pcmklog.incidents.catalogue import get_entry
+from pcmklog.incidents.causes.grading.assessment import Assessment, grade_claims
+from pcmklog.incidents.causes.grading.first_failure import (
     find_first_failure,
     find_second_fault,
     list_last_repeat,
     list_main_facts,
 )
-from pcmklog.incidents.causes.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
-from pcmklog.incidents.causes.lessons import describe_risk, find_lesson
-from pcmklog.incidents.causes.open_failures import list_open_failures, list_relapses
+from pcmklog.incidents.causes.grading.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Claim, LogSpan, cite
+from pcmklog.incidents.claims.base import Claim, LogSpan, ReadLine, cite
 from pcmklog.incidents.claims.concluded import (
     EffectStands,
     KnownProblem,
@@ -28,6 +26,7 @@ from pcmklog.incidents.claims.concluded import (
     WrongNodeFenced,
     goes_deeper,
 )
+from pcmklog.incidents.claims.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
 from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
@@ -39,9 +38,10 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
     ServiceDown,
 )
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.findings.effects import get_impact, get_time_of_effect
+from pcmklog.incidents.findings.lessons import describe_risk, find_lesson
 from pcmklog.incidents.impact.outage_bounds import bound_by_changes
-from pcmklog.incidents.wording.impact import get_impact, get_time_of_effect
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
@@ -53,8 +53,8 @@ from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.causes.decisions import ToldDecision
     from pcmklog.incidents.comparisons.comparison import Comparison
+    from pcmklog.incidents.impact.decisions import ToldDecision
 
 MAX_RISKS = 3
 EITHER_SIDE = (

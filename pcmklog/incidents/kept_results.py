@@ -10,7 +10,7 @@ from pcmklog.model import Finding
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 
 def is_cached_analysis(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident]) -> bool:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence, Sized
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
     from pcmklog.model import Finding
 
 MAX_FINDINGS = 2000

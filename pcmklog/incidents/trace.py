@@ -6,7 +6,7 @@ This is no public interface.  Nothing is recorded unless `start_trace` was calle
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 
-from pcmklog.incidents.causes.catalogue import Remedy
+from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.rules.advice.plan import Action
 from pcmklog.store import Store, once

@@ -5,7 +5,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_about_bundle

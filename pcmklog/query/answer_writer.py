@@ -4,13 +4,13 @@ from collections.abc import Iterable, Sequence
 from typing import cast
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
 from pcmklog.report.blocks.writer import Reader, Writer
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.keys.types import ShortPath
+from pcmklog.report.data.postmortem.types import ShortPath
+from pcmklog.report.data.types import Report
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
+from pcmklog.words import capitalize_clause
 
 KIND_FIRST = compile_lazily(r"(?:(?:location |ordering |colocation )?constraint|group|resources) ")
 """The nouns with which a reason for a placement can begin, and which are not names."""

@@ -17,7 +17,7 @@ from pcmklog.report.blocks.model import (
     make_section,
     plain,
 )
-from pcmklog.report.narrative.parts.actions import HEADING
+from pcmklog.report.parts.actions import HEADING
 from pcmklog.report.wording import BEFORE_CHANGES, flatten_text
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.words import IN_UTC, NODE_TIME, listing

@@ -7,7 +7,7 @@ from typing import Any
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.causes.diagnose import diagnose_incident
 from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.answer_writer import render_blocks
 from pcmklog.query.changed_options import list_changed_options

@@ -6,21 +6,21 @@ from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
-from pcmklog.incidents import tables
 from pcmklog.incidents.comparisons.collect import find_leads
-from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
-from pcmklog.incidents.findings import baseline
-from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.grouping import baseline
+from pcmklog.incidents.grouping.clusters import Cluster
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding
+from pcmklog.query import result_tables as tables
 from pcmklog.query.chronicle.table import write_timeline_table
 from pcmklog.query.outage_tables import write_outage_tables
-from pcmklog.report.leads import write_lead_lists
-from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.query.result_tables import has_diagnoses, write_diagnoses
+from pcmklog.report.data.leads import write_lead_lists
+from pcmklog.report.data.postmortem.types import LeadRow
 from pcmklog.rule import Rule
 from pcmklog.store import Store
 from pcmklog.words import Zone, shown_in

@@ -19,7 +19,7 @@ from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
 from pcmklog.query.explain_options import describe_options
 from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.query.explain_services import describe_agent_line, describe_service
-from pcmklog.report.agent_lines import TAG
+from pcmklog.report.narrative.agent_lines import TAG
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule

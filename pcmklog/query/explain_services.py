@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
+from pcmklog.incidents.catalogue.meaning_steps import fill_cause
 from pcmklog.incidents.causes.configuration import list_service_logs
-from pcmklog.incidents.causes.meaning_steps import fill_cause
 from pcmklog.parsers.software.declarations import Declaration, find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
 from pcmklog.parsers.software.meanings import SORTS
-from pcmklog.report.agent_lines import AgentLine, read_agent_line
+from pcmklog.report.narrative.agent_lines import AgentLine, read_agent_line
 from pcmklog.rules.known.table import list_problems
 from pcmklog.words import full_stop, listing
 

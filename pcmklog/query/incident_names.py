@@ -7,7 +7,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
     from pcmklog.store import Store
     from pcmklog.timeline import Wanted
 

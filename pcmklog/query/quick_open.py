@@ -12,8 +12,8 @@ from pcmklog.query.options import Options, find_unknown_options
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.findings.clusters import Cluster
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.grouping.clusters import Cluster
+    from pcmklog.incidents.incident import Incident
 
 SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
 """Options that do not affect findings; `given` is compared with the saved clock options."""

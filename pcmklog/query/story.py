@@ -4,21 +4,22 @@ from collections.abc import Iterator, Sequence
 from typing import TypedDict
 
 from pcmklog.common.windows import RECENT_CHANGE_S
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
 from pcmklog.report.blocks.model import Document, end_sentence, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report, format_location
+from pcmklog.report.data.paths import list_short_paths
+from pcmklog.report.data.postmortem.types import LeadRow, TimelineEntry
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import format_location
 from pcmklog.report.narrative.entries import list_own_places
-from pcmklog.report.narrative.keys.types import LeadRow, TimelineEntry
-from pcmklog.report.narrative.parts.account import Account, list_accounts
-from pcmklog.report.narrative.parts.answer import write_cause
-from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.prose import quote, unmarked
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.paths import list_short_paths
+from pcmklog.report.parts.account import Account, list_accounts
+from pcmklog.report.parts.answer import write_cause
+from pcmklog.report.parts.events import write_event_table
 from pcmklog.report.wording import get_zone_name, measure_seconds
 from pcmklog.store import Row
 

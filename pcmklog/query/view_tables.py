@@ -11,7 +11,7 @@ def make_view_tables(cached: SavedAnalysis, view: str) -> None:
     """Add the tables of a view to the store, unless it has them."""
     store = cached.store
     if view == "findings" and "finding" not in store.relations:
-        from pcmklog.incidents.tables import write_finding_table  # noqa: PLC0415 - only this view needs it
+        from pcmklog.query.result_tables import write_finding_table  # noqa: PLC0415 - only this view needs it
 
         write_finding_table(store, cached.findings, store.results[INCIDENTS])
     elif view in DIAGNOSED_VIEWS and "outage_owner" not in store.relations:  # that table is written last

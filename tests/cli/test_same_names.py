@@ -10,7 +10,7 @@ from pcmklog import analyze, cli
 from pcmklog.cli.options import FilterOptions, TimeRangeOptions
 from pcmklog.cli.settings import map_long_options
 from pcmklog.cli.words import parse_arguments
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import PcmklogError
 from pcmklog.query.timeline.time_parser import TimeContext, parse_time
 from pcmklog.timeline import Wanted

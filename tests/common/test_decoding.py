@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.cli.settings import FILE, read_config_file
 from pcmklog.common.decoding import decode_text, make_decoder
-from pcmklog.incidents.findings.baseline import Accepted, load_baseline
+from pcmklog.incidents.grouping.baseline import Accepted, load_baseline
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.pipeline import load_rules
 from pcmklog.rules.engine.tables import find_table

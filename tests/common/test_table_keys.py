@@ -13,7 +13,7 @@ import pytest
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
 from pcmklog.common.user_files import Keys, Names
-from pcmklog.incidents.causes import catalogue
+from pcmklog.incidents import catalogue
 from pcmklog.incidents.causes.moves import releases
 from pcmklog.incidents.causes.suspects.ordering import lacks
 from pcmklog.incidents.comparisons.changes import subsystems
@@ -39,7 +39,7 @@ for toml in sorted(PACKAGE.rglob("*.toml")):
     PATHS_BY_KIND[find_kind(relative)].append(relative)
 
 LOADERS = {
-    "incidents/causes/catalogue/*": catalogue._load_tables.__wrapped__,
+    "incidents/catalogue/*": catalogue._load_tables.__wrapped__,
     "incidents/causes/release_symptoms.toml": releases._load_symptoms.__wrapped__,
     "incidents/causes/suspects/ordering/lacks.toml": lacks.load_lacks.__wrapped__,
     "incidents/comparisons/changes/subsystems.toml": subsystems.load_subsystems.__wrapped__,

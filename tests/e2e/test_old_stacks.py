@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.narrative.keys.tables import format_total
+from pcmklog.report.data.postmortem.tables import format_total
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, sample_report
 

@@ -10,7 +10,7 @@ from pcmklog.incidents.steps.done import is_supplied
 from pcmklog.incidents.steps.without_cause import is_inquiry
 from pcmklog.model import Finding, Goal
 from pcmklog.parsers.software.facts import find_software
-from pcmklog.report.narrative.parts.actions import _list_postponed
+from pcmklog.report.parts.actions import _list_postponed
 from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.plan import plan_actions
 from pcmklog.state.config.config_files import NodeEntry

@@ -14,7 +14,7 @@ from pcmklog.incidents.claims.observed import Observed
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import AdviceStep, Line
 from pcmklog.query import timeline
-from pcmklog.report.narrative.keys.types import LABELS
+from pcmklog.report.data.postmortem.types import LABELS
 from pcmklog.state.config import changes
 from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit

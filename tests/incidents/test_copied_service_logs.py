@@ -7,7 +7,7 @@ import pytest
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.pasted.wrapped_services import join_service_lines
 from pcmklog.parsers.software.meanings import read_service_line
-from pcmklog.report.quotations import format_message
+from pcmklog.report.blocks.quotations import format_message
 from tests.support.reports import analyze_briefly
 
 MESSAGE = 'FATAL:  could not create file "pg_wal/xlogtemp.88": No space left on device'

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.causes.assessment import order_claims
+from pcmklog.incidents.causes.grading.assessment import order_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.model import Line

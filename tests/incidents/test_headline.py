@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.causes.assessment import grade_claims
+from pcmklog.incidents.causes.grading.assessment import grade_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.grouping.incidents import group_findings

@@ -4,11 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.causes.main_cause import name_cause, name_main_cause
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import CommandRun, NoPlace
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.model import AdviceStep
+from pcmklog.report.narrative.clauses.causes import name_cause
+from pcmklog.report.narrative.main_cause import name_main_cause
 from pcmklog.rules.advice.plan import Action, Plan, Stage
 from pcmklog.state.placement.reasons import Reason
 from tests.support.paths import SAMPLES

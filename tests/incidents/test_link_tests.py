@@ -2,7 +2,8 @@
 
 import pytest
 
-from pcmklog.incidents.grouping.incidents import Incident, order_incidents
+from pcmklog.incidents.grouping.incidents import order_incidents
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import LINK_TEST, Finding
 from tests.support.consistency import require_consistent
 from tests.support.logs import bundle

@@ -6,8 +6,8 @@ from pcmklog import analyze, pipeline
 from pcmklog.incidents.causes.citations import cite_change, quote_act
 from pcmklog.incidents.claims.observed import ConfigurationChanged
 from pcmklog.incidents.comparisons.changes.candidates import list_candidates
-from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.failures.successes import list_joins
+from pcmklog.report.narrative.clauses.leads import describe_subject
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.actions.activities import read_administration
 from tests.support.diagnosis import line, report_of, start

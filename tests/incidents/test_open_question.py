@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.causes.grades import reports_reason
+from pcmklog.incidents.claims.grades import reports_reason
 from pcmklog.model import Finding
 from pcmklog.report import render
 from tests.support.consistency import list_muddled_answers

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from pcmklog.incidents.wording.impact import describe_effect
+from pcmklog.report.narrative.clauses.effects import describe_effect
 from tests.support.outage_invariants import list_outage_disagreements, list_stated_lengths
 from tests.support.paths import RULE_SAMPLES
 from tests.support.reports import sample_report

@@ -8,10 +8,11 @@ from pcmklog.incidents.comparisons.changes.candidates import Candidate
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, list_linked_changes, rank_all_changes
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems, list_subsystems
 from pcmklog.incidents.comparisons.changes.surroundings import link_companions
-from pcmklog.incidents.comparisons.changes.value import Failed, Link, RankedChange
+from pcmklog.incidents.comparisons.changes.value import Link, RankedChange
 from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.objects import NamedObject, list_objects, rate_match
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.timeline import Wanted

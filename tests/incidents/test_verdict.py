@@ -3,10 +3,9 @@
 from pcmklog.incidents.grouping.incidents import group_findings
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.steps.next_step import add_actions
-from pcmklog.incidents.wording.verdict import date_sentence, write_verdict
 from pcmklog.model import AdviceStep
 from pcmklog.report.data.result import decide_result
-from pcmklog.report.data.verdict import complete_verdict
+from pcmklog.report.data.verdict import complete_verdict, date_sentence, write_verdict
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables

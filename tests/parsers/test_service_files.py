@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.incidents.causes.meaning_steps import SIGNS
+from pcmklog.incidents.catalogue.meaning_steps import SIGNS
 from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import PcmklogError

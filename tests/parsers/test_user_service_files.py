@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.causes.catalogue import explains, get_entry
+from pcmklog.incidents.catalogue import explains, get_entry
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.declarations import find_declaration, list_misfits

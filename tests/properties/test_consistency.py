@@ -4,8 +4,8 @@ import json
 
 import pytest
 
+from pcmklog.report.data.postmortem.types import make_entry
 from pcmklog.report.narrative.impact import NO_OUTAGE
-from pcmklog.report.narrative.keys.types import make_entry
 from tests.support.consistency import list_contradictions
 from tests.support.paths import ROOT
 

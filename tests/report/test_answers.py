@@ -11,7 +11,7 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html import action_outline
 from pcmklog.report.html.headline import find_outcome, format_headline
 from pcmklog.report.html.packed_accounts import AccountPacker
-from pcmklog.report.narrative.parts.account import list_accounts
+from pcmklog.report.parts.account import list_accounts
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
 from tests.support.paths import SAMPLES
 

@@ -7,7 +7,7 @@ import pytest
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.shells import translate_configuration
 from pcmklog.pipeline import examine
-from pcmklog.report.cib_listing import describe_fit, find_configuration, list_configuration, list_resource
+from pcmklog.query.show.cib_listing import describe_fit, find_configuration, list_configuration, list_resource
 from pcmklog.state.config.in_force import VersionSighting, find_version
 from tests.support.cib_facts import describe_model
 from tests.support.paths import SAMPLES

@@ -9,7 +9,7 @@ from pcmklog.report import render
 from pcmklog.report.blocks.model import Code, Fields, Items, Paragraph, Piece, Section, Table, TableRow, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html.document import format_blocks, format_text
-from pcmklog.report.narrative.parts.account import list_accounts
+from pcmklog.report.parts.account import list_accounts
 from tests.support.page import FENCED
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report

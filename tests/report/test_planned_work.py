@@ -6,12 +6,12 @@ import tarfile
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.wording.planned_work import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.markdown import postmortem
-from pcmklog.report.narrative.parts.no_incident import needs_no_action
+from pcmklog.report.narrative.clauses.planned_work import name_work
+from pcmklog.report.parts.no_incident import needs_no_action
 from pcmklog.state.procedures.work import list_work
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES, corpus_folder

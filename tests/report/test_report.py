@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.report import facts, json_view, node_states, order, wording
+from pcmklog.report import facts, json_view, wording
+from pcmklog.report.data import finding_order as order
+from pcmklog.report.html import node_states
 from pcmklog.report.html import page as html
 from pcmklog.report.html.environment import make_anchor
 from pcmklog.report.html.prose import format_prose

@@ -15,8 +15,8 @@ from pcmklog.incidents.claims.observed import Found, NothingStandsOut
 from pcmklog.pipeline import examine
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
+from pcmklog.report.data.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.overview import MAX_ROWS, build_overview
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pcmklog.analyze import load_rules
-from pcmklog.incidents.causes.lessons import find_lesson
+from pcmklog.incidents.findings.lessons import find_lesson
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.pipeline import examine

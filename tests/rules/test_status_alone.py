@@ -7,7 +7,7 @@ import pytest
 from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
 from pcmklog.report.facts import format_cluster_stack
-from pcmklog.report.narrative.parts.environment import describe_software
+from pcmklog.report.parts.environment import describe_software
 from pcmklog.report.text import full_text
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.documents import fold

@@ -5,9 +5,9 @@ from math import inf
 import pytest
 
 from pcmklog.incidents.causes.suspects.missteps import leads_to
-from pcmklog.incidents.wording.planned_work import name_work
 from pcmklog.model import Finding
 from pcmklog.pipeline import load_rules
+from pcmklog.report.narrative.clauses.planned_work import name_work
 from pcmklog.rules.engine.planned_work import list_normal_codes
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.procedures.deviations import CHECKS

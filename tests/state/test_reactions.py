@@ -5,8 +5,8 @@ import re
 import pytest
 
 from benchmarks.reactions import Case, judge_case, simulate
-from pcmklog.incidents.wording.decisions import describe_decision, describe_settings
 from pcmklog.parsers.options import load_options
+from pcmklog.report.narrative.clauses.decisions import describe_decision, describe_settings
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.reactions.history import is_aborted_move
 from pcmklog.state.reactions.loose_ties import LooseTies

@@ -5,7 +5,7 @@ import re
 from pcmklog.report import render, use_report_zone
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.narrative.parts.account import list_accounts
+from pcmklog.report.parts.account import list_accounts
 
 
 def fold(text):

@@ -4,8 +4,8 @@ import re
 from datetime import datetime
 from math import inf
 
+from pcmklog.report.data.postmortem.types import list_entries
 from pcmklog.report.narrative.impact import NO_OUTAGE
-from pcmklog.report.narrative.keys.types import list_entries
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from tests.support.outage_invariants import list_outage_disagreements

@@ -3,18 +3,18 @@
 from dataclasses import replace
 from datetime import datetime
 
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.steps.next_step import add_actions
 from pcmklog.model import Evidence, Finding
+from pcmklog.report.data.postmortem.build import build_postmortem
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.facts import format_location
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import NO_OUTAGE, OUTAGE_UNKNOWN
-from pcmklog.report.narrative.keys.build import build_postmortem
-from pcmklog.report.narrative.parts.fallback import write_fallback
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.prose import unmarked
+from pcmklog.report.parts.fallback import write_fallback
 from pcmklog.report.wording import flatten_text
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState

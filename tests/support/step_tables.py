@@ -1,8 +1,8 @@
 """Read step tables as plain rows, and check what must hold for the table of every faulty sequence."""
 
 from pcmklog.report.data.step_table.tables import StepTables
-from pcmklog.report.narrative.parts.step_table import name_column
 from pcmklog.report.narrative.prose import spell
+from pcmklog.report.parts.step_table import name_column
 from pcmklog.state.sequences.record import list_sequences
 
 MAX_CHECKED = 20  # tables of one bundle

@@ -48,7 +48,7 @@ _STEP = Keys(
 
 FORMS: dict[str, Form] = {
     "cli/fleet/sections.toml": Keys(section=Keys("id title text question")),
-    "incidents/causes/catalogue/*": Names(
+    "incidents/catalogue/*": Names(
         CheckedByLoader(**{"if": WORDS, "else": WORDS, "case": Names(WORDS)}),
         **dict.fromkeys(("grounds", "parts", "mechanisms", "suspicions", "unit-settings"), WORDS),
     ),
@@ -80,7 +80,7 @@ FORMS: dict[str, Form] = {
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes",
         topics=Names(Keys("signs words")),
     ),
-    "incidents/causes/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
+    "incidents/findings/lessons.toml": Keys(reason=Names(Keys("cause of_path"))),
     "incidents/sequences/faults.toml": Keys(
         fault=RECORD, missing=Keys("unlogged_starts refused_stop unclean_stop daemon_killed")
     ),
@@ -125,7 +125,7 @@ FORMS: dict[str, Form] = {
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
     "report/data/step_table/milestones.toml": Keys(startup=RECORD, shutdown=RECORD),
-    "report/narrative/parts/customer_steps.toml": Keys(
+    "report/parts/customer_steps.toml": Keys(
         "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
     ),
     "report/log_excerpt/paste.toml": Keys(

@@ -13,13 +13,12 @@ from pcmklog.__main__ import GC_THRESHOLD
 from pcmklog.analyze import collect_evidence
 from pcmklog.cli.app import FAILED
 from pcmklog.cli.commands.analyze import choose_exit_status
-from pcmklog.incidents.causes.catalogue import Remedy, load_catalogue
+from pcmklog.incidents.catalogue import Remedy, load_catalogue
 from pcmklog.incidents.causes.chain import MOVES
 from pcmklog.incidents.causes.suspects import sources
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.trace import Recorder
-from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.query import checks
 from pcmklog.query.evidence.text import SIZE, render_evidence
 from pcmklog.query.examined import Examined
@@ -28,6 +27,7 @@ from pcmklog.query.sequences.views import render_sequences
 from pcmklog.query.why.bundle import ask_bundle
 from pcmklog.query.why.text import render_text as render_why
 from pcmklog.report import render
+from pcmklog.report.narrative.clauses.claims import describe_claim
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.words import COMMAND, shown_in
 from tools.compare_outputs.records import CAUSES, COMMANDS, JSON, KNOWN_FILE, STATUS, Record

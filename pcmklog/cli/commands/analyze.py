@@ -224,7 +224,7 @@ def print_warnings(report: Report, *, local: bool) -> None:
             f"pcmklog: warning: line {warning['line']} of the notes: {flatten_text(warning['text'])}", file=sys.stderr
         )
     if "case_notes" in report:
-        from pcmklog.report.narrative.parts.actions import summarize_dropped_steps
+        from pcmklog.report.parts.actions import summarize_dropped_steps
 
         for summary in summarize_dropped_steps(report):
             print(f"pcmklog: the notes drop this step: {summary}", file=sys.stderr)

@@ -27,7 +27,7 @@ from pcmklog.query.incident_names import INCIDENT_ID
 
 if TYPE_CHECKING:
     from pcmklog.query.options import Options
-    from pcmklog.report.facts import Report
+    from pcmklog.report.data.types import Report
     from pcmklog.report.output.writer import OutputWriter
     from pcmklog.timeline import Wanted
 

@@ -66,7 +66,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.cli.watch.history import IncidentHistory
         from pcmklog.cli.watch.loop import Watcher
         from pcmklog.cli.watch.sources import choose_state_file, detect_local_zone, open_sources
-        from pcmklog.incidents.findings.baseline import load_baseline
+        from pcmklog.incidents.grouping.baseline import load_baseline
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import parse_clock_options
         from pcmklog.query.timeline.time_parser import TimeContext, parse_time

@@ -12,7 +12,7 @@ from pcmklog.ingest.time.raw_lines import RawLine, iterate_rows
 from pcmklog.query.examined import Examined
 from pcmklog.report.notes.note_types import CheckedCitation
 from pcmklog.report.privacy.redactor import Redactor
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.report.wording import format_log_line
 from pcmklog.state.host.logs.all_lines import read_all_lines
 

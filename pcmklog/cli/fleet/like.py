@@ -11,7 +11,7 @@ from duckdb import DuckDBPyConnection
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.cited_lines import SimilarLines
 from pcmklog.cli.fleet.rows import Tables
-from pcmklog.report.code_blocks import join_texts, split_code
+from pcmklog.report.blocks.code_blocks import join_texts, split_code
 from pcmklog.report.notes.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.wording import escape_controls, flatten_text
 

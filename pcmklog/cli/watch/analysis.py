@@ -25,7 +25,7 @@ from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.workers import can_fork, count_threads
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError

@@ -21,7 +21,7 @@ from pcmklog.cli.watch.analysis import (
 from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.explain import explain_incident
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.report.narrative.context import IncidentContext

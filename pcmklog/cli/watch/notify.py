@@ -11,9 +11,9 @@ from time import monotonic
 from typing import IO, Any
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident
+from pcmklog.cli.watch.diagnosis_rows import list_rows
 from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
 from pcmklog.model import PcmklogError
-from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.wording import (
     escape_json_controls,
     flatten_text,

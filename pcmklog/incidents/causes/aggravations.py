@@ -5,14 +5,14 @@ from itertools import islice
 from operator import itemgetter
 
 from pcmklog.common.windows import NOTABLE_WAIT_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.stated import list_stated
+from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import FencingDelayed, StopTimedOut
 from pcmklog.incidents.failures.subjects import find_beginning
-from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.impact.downtime import is_lasting
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.requests import FencingRow, read_fencings

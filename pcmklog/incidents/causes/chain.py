@@ -4,9 +4,10 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.causes import questions
-from pcmklog.incidents.causes.catalogue import Remedy
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import Suspect, link_suspect, select_links
 from pcmklog.incidents.causes.moves import (
     commands,
     followers,
@@ -21,7 +22,6 @@ from pcmklog.incidents.causes.moves import (
 )
 from pcmklog.incidents.causes.moves.fencing import sides, waits
 from pcmklog.incidents.causes.questions import Case, Link, Question
-from pcmklog.incidents.causes.rulings import Suspect, link_suspect, select_links
 from pcmklog.incidents.causes.suspects.agent_lines import explain_undated_line
 from pcmklog.incidents.causes.suspects.changes import blame_changes
 from pcmklog.incidents.causes.suspects.ordering.orphans import explain_listed_orphan

@@ -1,13 +1,11 @@
 """Turn commands, changes and other activities into claims."""
 
-from collections.abc import Collection
-
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, Support, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.state.config.changes import WORD, Change, has_set_other_values, read_changes
-from pcmklog.state.host.actions.activities import Activity, read_activities
+from pcmklog.state.host.actions.activities import Activity, read_typed_commands
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store
 
@@ -66,11 +64,3 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
     if change.command:
         return CommandRun(role=role, user=change.author, quote=change.command, **support)
     return cite_update(change, role, support)
-
-
-def read_typed_commands(
-    store: Store, since: float, until: float, nodes: Collection[str | None] | None
-) -> list[Activity]:
-    """Return the commands that were run on these nodes, or on any, the latest first."""
-    activities = reversed(read_activities(store, since, until))
-    return [one for one in activities if one.kind == "command" and (nodes is None or one.node in nodes)]

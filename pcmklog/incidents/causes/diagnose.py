@@ -9,18 +9,19 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.windows import LOSS_DETECTION_S
+from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.aggravations import find_aggravations
-from pcmklog.incidents.causes.assessment import Chains, drop_guesses, order_claims
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.grades import ACTS, is_meaning_of_line, is_root_cause, is_symptom, quotes_program
+from pcmklog.incidents.causes.grading.assessment import Chains, drop_guesses, order_claims
+from pcmklog.incidents.causes.grading.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.causes.judging.refutation import split_dismissed
+from pcmklog.incidents.causes.judging.rulings import link_suspect, select_links
 from pcmklog.incidents.causes.known_problems import find_known_problems
 from pcmklog.incidents.causes.log_limits import describe_log_limits
 from pcmklog.incidents.causes.moves.divergence import explain_divergence
 from pcmklog.incidents.causes.moves.fencing.sides import find_request
-from pcmklog.incidents.causes.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.causes.other_starts import ask_next_node, ask_other_service, split_failed_starts
 from pcmklog.incidents.causes.questions import (
     Case,
@@ -35,21 +36,20 @@ from pcmklog.incidents.causes.questions import (
     WhyPlanned,
     WhyRedundancyFailed,
 )
-from pcmklog.incidents.causes.refutation import split_dismissed
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.causes.ruled_out import find_missing_time, get_log_span, has_system_log, lacks_logs, rule_out
-from pcmklog.incidents.causes.rulings import link_suspect, select_links
 from pcmklog.incidents.causes.suspects.leads import OpenCase, has_own_error, list_lead_suspects
 from pcmklog.incidents.causes.suspects.missteps import blame_misstep
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, RuledOut, is_misstep
+from pcmklog.incidents.claims.grades import ACTS, is_meaning_of_line, is_root_cause, is_symptom, quotes_program
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
-from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.impact.downtime import is_lasting
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.trace import identify
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -8,7 +8,7 @@ from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.findings.saved import FINDINGS
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding
 from pcmklog.store import Store
 

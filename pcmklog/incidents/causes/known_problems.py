@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.incidents.causes.catalogue import Remedy, name_subject
+from pcmklog.incidents.catalogue import Remedy, name_subject
 from pcmklog.incidents.causes.collected_state import is_refuted_by_state
 from pcmklog.incidents.causes.moves.statements import has_complaint_ended
 from pcmklog.incidents.causes.questions import Case, Link

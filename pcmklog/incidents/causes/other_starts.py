@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Sequence
 
 from pcmklog.incidents.causes.chain import Answer, follow_chain
-from pcmklog.incidents.causes.grades import gives_reason, is_meaning_of_line, is_root_cause, is_symptom
 from pcmklog.incidents.causes.questions import Case, Link, WhyAlsoFailed, WhyFound
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.grades import gives_reason, is_meaning_of_line, is_root_cause, is_symptom
 from pcmklog.incidents.claims.observed import Found, ProgramLogged
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation

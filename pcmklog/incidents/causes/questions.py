@@ -6,14 +6,14 @@ from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.causes.catalogue import Remedy
+from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.claims.concluded import RuledOut
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.trace import Recorder, get_recorder
 from pcmklog.model import Finding, Line
 from pcmklog.state.placement.history import load_latest_cib

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from pcmklog.incidents.causes.catalogue import Remedy
+from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.claims.observed import NothingStandsOut

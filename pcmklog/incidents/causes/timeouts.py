@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import USUAL_MONITOR_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.model import Finding

@@ -1,16 +1,19 @@
 """What every claim has: its basis, its evidence and its role."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from threading import Lock
 from typing import Literal, NamedTuple, Self, TypedDict, dataclass_transform
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import Evidence, Finding, Line
 
 Basis = Literal["logged", "inferred", "same time", "not in the logs"]
 """The logs state the link to the incident; it follows from names or ids; only the time is near; nothing was found."""
 Role = Literal["trigger", "cause", "candidate", "before", "clue", "worse"]
 """What set it off; what was wrong; what may have been, on one piece of evidence; an earlier act that touched the cause;
 what only stands out; what made it worse."""
+ReadLine = Callable[[int | Line], Evidence | None]
+"""Gives the best log line of an event or an address."""
 
 
 class LogSpan(NamedTuple):

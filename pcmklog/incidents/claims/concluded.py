@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Literal, TypeGuard
 
-from pcmklog.incidents.causes.catalogue import get_entry, load_derived
+from pcmklog.incidents.catalogue import get_entry, load_derived
 from pcmklog.incidents.claims.base import Claim, Role, Support
 from pcmklog.model import Line
 from pcmklog.words import listing

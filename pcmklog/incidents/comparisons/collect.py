@@ -14,7 +14,7 @@ from pcmklog.incidents.comparisons.differs import list_differs, list_file_limits
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident
 from pcmklog.incidents.comparisons.lead import Lead, Limit
 from pcmklog.incidents.comparisons.new import list_errors, list_new
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.store import Store
 

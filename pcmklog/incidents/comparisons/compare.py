@@ -4,11 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pcmklog.common.windows import OUTPUT_DELAY_S
-from pcmklog.incidents.causes.grades import is_meaning_of_line, is_symptom
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.grades import is_meaning_of_line, is_symptom
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates
-from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.comparisons.collect import Leads, find_leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.focus import Focus
@@ -16,9 +15,10 @@ from pcmklog.incidents.comparisons.last_lines import list_lines_of_cut_off_node,
 from pcmklog.incidents.comparisons.lead import LastLine, Lead, UnitsChanged
 from pcmklog.incidents.comparisons.runs import compare_runs, select_starting_units
 from pcmklog.incidents.comparisons.selection import select_changes, select_differences, select_new_lines
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

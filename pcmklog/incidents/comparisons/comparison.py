@@ -4,9 +4,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess, LoggedError
+    from pcmklog.incidents.comparisons.changes.value import LoggedError
     from pcmklog.incidents.comparisons.last_lines import ComparedLine
     from pcmklog.incidents.comparisons.lead import Lead
+    from pcmklog.incidents.failures.harm import Failed, LastSuccess
     from pcmklog.state.host.boots.starting_units import StartingUnit
     from pcmklog.state.host.logs.records import LogLine
 

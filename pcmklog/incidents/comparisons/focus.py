@@ -9,10 +9,10 @@ from typing import NamedTuple
 
 from pcmklog.common.spans import Span, merge_spans
 from pcmklog.common.windows import LEAD_UP_S, OUTPUT_DELAY_S
-from pcmklog.incidents.comparisons.changes.value import Failed
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.window import find_with_causes
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.changes.needs import Relations
-from pcmklog.incidents.comparisons.changes.value import Failed
 from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion
 from pcmklog.incidents.comparisons.last_lines import pair_other_values, read_failed_run, read_run, select_last_lines
 from pcmklog.incidents.comparisons.objects import load_lead_pattern
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.incidents.failures.subjects import Subject, find_beginning, find_false_starts
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.parsers.resource_names import strip_instance

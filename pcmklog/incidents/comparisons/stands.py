@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pcmklog.incidents.causes.decisions import is_fallback
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.configuration import RESOURCES, list_cib_parts, list_file_parts
@@ -20,6 +19,7 @@ from pcmklog.incidents.comparisons.lead import (
 from pcmklog.incidents.comparisons.objects import PATH
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
+from pcmklog.incidents.impact.decisions import is_fallback
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.run import run_checks

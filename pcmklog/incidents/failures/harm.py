@@ -4,10 +4,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from math import inf
-from typing import Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.reasons import classify_reason
+
+if TYPE_CHECKING:
+    from pcmklog.model import Line
 
 Kind = Literal["start", "stop", "run", "hang", "boot", "link"]
 """It did not come up or join; did not stop; ended or failed a monitor; stood still; was not started; lost its peer."""
@@ -79,3 +82,22 @@ class Harm:
         """Return the last success before the harm, on its nodes or on any."""
         earlier = (one for one in self.successes if one.at < self.at)
         return max((one for one in earlier if anywhere or one.node in self.nodes), default=None)
+
+
+class Failed(NamedTuple):
+    """What failed on a node.  For a startup or a join, `resource` is the daemon and `operation` is empty."""
+
+    kind: Literal["operation", "startup", "join"]
+    resource: str
+    operation: str
+    node: str
+    at: float
+
+
+class LastSuccess(NamedTuple):
+    """When and where the same thing last worked.  For a failed monitor, `operation` is the start of the resource."""
+
+    node: str
+    at: float
+    proof: int | Line | None
+    operation: str = ""

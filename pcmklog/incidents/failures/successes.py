@@ -6,9 +6,8 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import PROBATION_S, REPORT_RESOLUTION_S
-from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess
 from pcmklog.incidents.failures.footprints import load_footprints
-from pcmklog.incidents.failures.harm import Kind, Success
+from pcmklog.incidents.failures.harm import Failed, Kind, LastSuccess, Success
 from pcmklog.incidents.failures.subjects import ATTRIBUTE, Subject, find_false_starts, is_operation
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding, Line

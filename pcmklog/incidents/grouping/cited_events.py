@@ -4,15 +4,15 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged, is_divergence
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
 from pcmklog.incidents.comparisons.lead import Lead
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_setting, list_ancestors
 from pcmklog.rules.engine.limit import MAX_EVIDENCE

@@ -7,7 +7,7 @@ of it, except the failure of a service that it cannot have reached.
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import cache, partial
 from math import inf
 from operator import attrgetter
@@ -15,15 +15,9 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import SAME_INCIDENT_S
+from pcmklog.incidents.findings.effects import find_failed_refencings, get_impact
 from pcmklog.incidents.grouping import joins
-from pcmklog.incidents.grouping.joins import (
-    SEPARATE_INCIDENTS_S,
-    SHARED_FAULT_S,
-    STANDING,
-    find_begin,
-    find_end,
-    list_nodes,
-)
+from pcmklog.incidents.grouping.joins import SEPARATE_INCIDENTS_S, STANDING, find_begin, find_end, list_nodes
 from pcmklog.incidents.grouping.outage_owners import (
     Owner,
     add_colocation_stops,
@@ -35,7 +29,7 @@ from pcmklog.incidents.grouping.outage_owners import (
 )
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.impact.stuck_nodes import find_lasting_faults
-from pcmklog.incidents.wording.impact import find_failed_refencings, get_impact
+from pcmklog.incidents.incident import SHARED_FAULT_S, Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -60,56 +54,6 @@ if TYPE_CHECKING:
 FATAL = "fatal"  # that of a failed start which status output still shows, and which bars all nodes
 LOST_COROSYNC = "lost-corosync"  # the variant of daemons that exit because Corosync has gone
 PEER_STOPPED = ("peer-stopped", "policy-ignore")  # the variants of a loss of quorum by a clean shutdown
-
-
-@dataclass(frozen=True)
-class Incident:
-    """What happened in one time range: `headline` is the finding that matters most, `root` the one it goes back to.
-
-    `findings` are in the order of telling: each cause before what followed from it.  `ended` is the last of its
-    findings and outages.  It `follows` the roots of the earlier incidents that left one of its causes behind.
-    """
-
-    id: str
-    severity: str
-    began: float | None
-    ended: float | None
-    findings: tuple[str, ...]
-    headline: str
-    root: str
-    nodes: tuple[str, ...]
-    outages: tuple[Outage, ...] = ()
-    absences: tuple[Absence, ...] = ()
-    recovery: Recovery = field(default_factory=Recovery)
-    follows: tuple[str, ...] = ()
-
-    @property
-    def recovered(self) -> float | None:
-        """When the cluster was whole again, if the logs show it."""
-        return self.recovery.at
-
-    @property
-    def is_open(self) -> bool:
-        """Whether a service or node that it hit is still down when the logs end."""
-        return self.recovery.fact.is_no
-
-    @property
-    def returned(self) -> dict[str, float]:
-        """When its fenced nodes were seen again."""
-        signs = ((one.node, [*filter(None, (one.booted, one.rejoined))]) for one in self.absences if one.fenced)
-        return {node: min(times) for node, times in signs if times}
-
-    def covers(self, at: float | None) -> bool:
-        """Return whether a time lies in the incident, or within seconds of it."""
-        if self.began is None or self.ended is None:
-            return False
-        return at is not None and self.began - SHARED_FAULT_S <= at <= self.ended + SAME_INCIDENT_S
-
-    def renamed(self, names: Mapping[str, str]) -> Incident:
-        """The incident with other ids of its findings."""
-        told = tuple(names[name] for name in self.findings)
-        follows = tuple(names[name] for name in self.follows)
-        return replace(self, headline=names[self.headline], root=names[self.root], findings=told, follows=follows)
 
 
 class History(NamedTuple):

@@ -11,8 +11,9 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.windows import SAME_INCIDENT_S
+from pcmklog.incidents.findings.effects import get_impact
 from pcmklog.incidents.grouping.outage_owners import list_halts
-from pcmklog.incidents.wording.impact import get_impact
+from pcmklog.incidents.incident import SHARED_FAULT_S
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
@@ -21,7 +22,6 @@ from pcmklog.store import Row
 
 STANDING = "standing"  # the variant of a ban by a failure from before the logs
 SEPARATE_INCIDENTS_S = 600.0  # between a cause and its effect, from which they are two incidents
-SHARED_FAULT_S = 10.0  # within which the same fault on several nodes is one incident
 
 
 def join_findings(findings: Sequence[Finding], periods: Periods, disruptions: Disruptions) -> list[list[Finding]]:

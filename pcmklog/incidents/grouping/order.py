@@ -3,8 +3,9 @@
 from collections.abc import Sequence
 from itertools import filterfalse
 
-from pcmklog.incidents.grouping.incidents import FATAL, Incident, put_fault_before_shutdown
+from pcmklog.incidents.grouping.incidents import FATAL, put_fault_before_shutdown
 from pcmklog.incidents.grouping.joins import STANDING
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import GRAVE, Finding
 from pcmklog.state.resources.service_outages import merge_outages
 

@@ -18,11 +18,11 @@ from pcmklog.common.windows import (
     SAME_MOMENT_S,
     SHUTDOWN_S,
 )
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.incidents.grouping.cited_events import CitedEvent, is_same_event, list_cited_events
 from pcmklog.incidents.impact.outage_bounds import date_entries
 from pcmklog.incidents.impact.planned_work import list_absences_at_begin
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.impact import get_time_of_effect
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, read_absences

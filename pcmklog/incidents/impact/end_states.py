@@ -7,9 +7,9 @@ from pcmklog.common.windows import REBOOT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
-from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.impact.stuck_nodes import find_lasting_faults
+from pcmklog.incidents.incident import Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons

@@ -5,11 +5,11 @@ from collections.abc import Sequence
 from operator import attrgetter
 
 from pcmklog.common.windows import GROUP_STOP_S
-from pcmklog.incidents.causes.citations import read_typed_commands
-from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import NoPlace
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, list_absences, read_absences
 from pcmklog.state.nodes.run_index import find_last_run

@@ -6,7 +6,7 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.redundancy import list_lone_primaries
 from pcmklog.state.replication.signs import NOTICING_S

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common import packaged
-from pcmklog.incidents.causes.catalogue import get_entry
+from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
 from pcmklog.incidents.incident_report import IncidentReport

@@ -6,9 +6,9 @@ from functools import partial
 from itertools import chain
 from math import inf
 
-from pcmklog.incidents.causes.grades import quotes_program
 from pcmklog.incidents.causes.ruled_out import has_log
 from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.grades import quotes_program
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap

@@ -4,16 +4,17 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
 from typing import NamedTuple
 
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, get_step
-from pcmklog.incidents.causes.grades import is_symptom, quotes_program
-from pcmklog.incidents.causes.lessons import find_lesson
-from pcmklog.incidents.causes.main_cause import has_several_harms
+from pcmklog.incidents.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.causes.ruled_out import has_log
 from pcmklog.incidents.claims.concluded import NodeUnavailable, is_divergence
+from pcmklog.incidents.claims.grades import is_symptom, quotes_program
 from pcmklog.incidents.failures.subjects import BLOCKING, describe_subject
+from pcmklog.incidents.findings.effects import get_impact
+from pcmklog.incidents.findings.lessons import find_lesson
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.steps.action import (
     drop_searches,
     has_goal,
@@ -28,7 +29,6 @@ from pcmklog.incidents.steps.done import has_booted
 from pcmklog.incidents.steps.remedies import advise_clearing, apply_remedy
 from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import PRESENT_STATE, advise_without_cause, is_inquiry
-from pcmklog.incidents.wording.impact import get_impact
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step

@@ -3,8 +3,8 @@
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
-from pcmklog.incidents.causes.catalogue import get_step
-from pcmklog.incidents.causes.grades import is_root_cause
+from pcmklog.incidents.catalogue import get_step
+from pcmklog.incidents.claims.grades import is_root_cause
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.impact.end_states import has_left_service

@@ -4,13 +4,13 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from math import inf
 
-from pcmklog.incidents.causes.citations import read_typed_commands
 from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.change import Change, is_on
 from pcmklog.state.history.changes import ChangeHistory
 from pcmklog.state.history.repairs import find_done
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.store import Store
 

@@ -1,6 +1,6 @@
 """Warn against deleting the files of a database in a step that frees disk space."""
 
-from pcmklog.incidents.causes.catalogue import Remedy
+from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.software.facts import find_software

@@ -6,15 +6,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.causes.catalogue import get_step
-from pcmklog.incidents.causes.main_cause import has_several_harms
+from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import ServiceEndState
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.steps.done import has_booted
-from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
@@ -23,7 +22,7 @@ from pcmklog.state.fencing.requests import list_spared_nodes, read_fencings
 from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Row, Store, once
-from pcmklog.words import listing
+from pcmklog.words import capitalize_clause, listing
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason

@@ -6,8 +6,8 @@ from functools import partial
 from math import inf
 
 from pcmklog.incidents.causes.citations import cite_activity
-from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.impact.downtime import is_lasting

@@ -1,7 +1,7 @@
 """Choose the one sentence that says how to keep a proven cause from recurring."""
 
-from pcmklog.incidents.causes.grades import is_symptom
-from pcmklog.incidents.causes.lessons import find_lesson
+from pcmklog.incidents.claims.grades import is_symptom
+from pcmklog.incidents.findings.lessons import find_lesson
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import is_plain_start

@@ -5,8 +5,7 @@ from dataclasses import dataclass, field, replace
 from math import inf, nextafter
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, get_step
-from pcmklog.incidents.causes.citations import read_typed_commands
+from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step
 from pcmklog.incidents.causes.log_limits import SYSTEM_LOG
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.concluded import NodeUnavailable
@@ -35,7 +34,7 @@ from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
-from pcmklog.state.host.actions.activities import read_effects
+from pcmklog.state.host.actions.activities import read_effects, read_typed_commands
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import find_places, read_service_history

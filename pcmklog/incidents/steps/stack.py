@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import has_goal, list_started, render_step

@@ -6,7 +6,7 @@ The stop may have been intended, so the step is conditional.  It changes nothing
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import list_started, render_step
 from pcmklog.ingest.files.excerpts import is_paste

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.causes.configuration import list_service_logs
 from pcmklog.incidents.causes.log_limits import SYSTEM_LOG, has_service_log
 from pcmklog.incidents.causes.ruled_out import has_system_log

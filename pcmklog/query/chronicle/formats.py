@@ -8,11 +8,11 @@ from typing import Any, cast
 from pcmklog.query.chronicle.select import Chronicle
 from pcmklog.report.blocks.model import Document, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.markdown.document import render_document as render_markdown
 from pcmklog.report.narrative.entries import spell_prose
-from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.parts.events import write_event_table
 from pcmklog.report.text.document import render_document as render_text
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, get_zone_name
 from pcmklog.words import format_iso, local, shown_in

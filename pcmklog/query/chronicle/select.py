@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline.entries import resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.fields import make_name_pattern
+from pcmklog.report.data.paths import list_cited_files, list_short_paths
+from pcmklog.report.data.postmortem.types import ShortPath
 from pcmklog.report.narrative.entries import spell_prose, word_entry, write_entry_lines
-from pcmklog.report.narrative.keys.types import ShortPath
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from pcmklog.timeline.build import read_timeline
@@ -21,7 +21,7 @@ from pcmklog.timeline.selection import FoldedEntry, fold_repeats, is_about, sele
 from pcmklog.words import Zone
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 
 class Chronicle(NamedTuple):

@@ -7,14 +7,14 @@ from pcmklog.query.evidence.types import EvidenceLists, UnrankedRow
 from pcmklog.query.show.types import BundleFile
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Document, Items, Listing, Paragraph, Section, spell_plainly
+from pcmklog.report.blocks.quotations import condense_line
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.paths import list_short_paths
+from pcmklog.report.data.postmortem.types import LeadRow
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.brief import build_brief
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.keys.types import LeadRow
-from pcmklog.report.narrative.parts.account import list_accounts
-from pcmklog.report.narrative.parts.actions import HEADING as ACTIONS
-from pcmklog.report.paths import list_short_paths
-from pcmklog.report.quotations import condense_line
+from pcmklog.report.parts.account import list_accounts
+from pcmklog.report.parts.actions import HEADING as ACTIONS
 from pcmklog.report.text.document import render_document
 
 UNWRAPPED = 100_000  # cells of a line, because wrapping only adds indentation

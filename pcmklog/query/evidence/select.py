@@ -9,25 +9,25 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import COMMAND_EFFECT_S
-from pcmklog.incidents.causes.citations import read_typed_commands
 from pcmklog.incidents.causes.kept import hash_context
 from pcmklog.incidents.comparisons.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.comparisons.lead import Lead
-from pcmklog.incidents.comparisons.wording import describe_limit
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.kept_results import load_or_compute
-from pcmklog.incidents.wording.claims import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import choose_moment, find_incident, get_wanted_incident, names_incident
 from pcmklog.query.timeline import resolve_time_range
-from pcmklog.report.leads import write_lead_rows
+from pcmklog.report.data.leads import write_lead_rows
+from pcmklog.report.narrative.clauses.claims import describe_claim
+from pcmklog.report.narrative.clauses.leads import describe_limit
 from pcmklog.report.notes.anchors import write_heading
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster

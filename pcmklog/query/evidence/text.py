@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import get_args
 
 from pcmklog.query.evidence.types import EvidenceLists, ListName, UnrankedLists, UnrankedRow
-from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.report.data.postmortem.types import LeadRow
 from pcmklog.report.wording import flatten_text, format_timestamp, shorten
 from pcmklog.words import list_first
 

@@ -2,7 +2,7 @@
 
 from typing import Literal, NotRequired, TypedDict
 
-from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.report.data.postmortem.types import LeadRow
 
 ListName = Literal["changed", "differs", "new", "stands"]
 

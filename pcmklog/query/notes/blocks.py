@@ -29,7 +29,7 @@ from pcmklog.query.notes.labels import (
 )
 from pcmklog.query.notes.phrases import ends_sentence, is_command, is_sentence
 from pcmklog.query.notes.slips import read_slip
-from pcmklog.report.code_blocks import LANGUAGE, SHELL
+from pcmklog.report.blocks.code_blocks import LANGUAGE, SHELL
 from pcmklog.report.notes.anchors import is_reference
 
 Kind = Literal["heading", "label", "item", "text", "command", "code", "warning"]

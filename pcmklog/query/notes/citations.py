@@ -16,7 +16,7 @@ from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_c
 from pcmklog.query.show.files import StoredFile
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.report.notes.note_types import CheckedCitation
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.report.wording import flatten_text, flatten_texts
 from pcmklog.words import format_iso
 

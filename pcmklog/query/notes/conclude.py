@@ -26,8 +26,8 @@ from pcmklog.query.notes.times import TIME, read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report import facts
-from pcmklog.report.code_blocks import LIST_MARKER, join_texts
-from pcmklog.report.facts import Report
+from pcmklog.report.blocks.code_blocks import LIST_MARKER, join_texts
+from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.events import IncidentRow, list_incident_rows
 from pcmklog.report.notes.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal

@@ -11,7 +11,7 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.labels import MODEL_AUTHOR, ZONE_LABELS, split_label
 from pcmklog.query.notes.parse import Section, parse_notes
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.notes.note_phrases import is_open
 from pcmklog.report.privacy.identity.restore import restore_names
 from pcmklog.report.wording import escape_controls

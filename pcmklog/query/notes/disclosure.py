@@ -6,7 +6,7 @@ from pcmklog.model import Line, Section
 from pcmklog.query.evidence.text import LISTS
 from pcmklog.query.evidence.types import EvidenceLists
 from pcmklog.report.data.lines.applications import list_evidence, list_quoted_lines, name_application
-from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.report.data.postmortem.types import LeadRow
 from pcmklog.report.privacy.identity.replace import WordReplacer
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.store import Row, Store, once

@@ -8,10 +8,10 @@ from pcmklog.query.notes.parse import UNKNOWN, Section
 from pcmklog.report import use_report_zone
 from pcmklog.report.blocks.model import end_sentence, join_texts, spell_plainly
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.notes.anchors import write_heading
+from pcmklog.report.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.wording import flatten_text, get_zone_name
 
 MAX_INCIDENTS = 30

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE
-from pcmklog.report.paths import match_paths, split_path
+from pcmklog.report.data.paths import match_paths, split_path
 from pcmklog.words import list_first
 
 KEY = compile_lazily(r"(?s)`?(?P<key>.{1,600}?:\d{1,12}Z?(?:#\d{1,3})?)`?[:,;.]?(?:\s+(?P<text>.*))?")

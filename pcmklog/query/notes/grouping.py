@@ -7,9 +7,9 @@ from typing import NamedTuple
 from pcmklog.query.notes.labels import HEADER, STEPS
 from pcmklog.query.notes.parse import Field, Section
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.parts.account import list_accounts, split_accounts
+from pcmklog.report.data.types import Report
 from pcmklog.report.notes.anchors import has_title, is_reference, resolve_heading
+from pcmklog.report.parts.account import list_accounts, split_accounts
 
 TITLES = ("summary", "title")
 SINGLE_PARTS = (*TITLES, "question", "cause", "impact", "state", "risks", "doubts")

@@ -13,7 +13,7 @@ from pcmklog.query.notes.parse import Field, Section
 from pcmklog.query.notes.times import TIME, ZONE, read_event, read_zone
 from pcmklog.query.timeline.time_parser import TimeContext, parse_time
 from pcmklog.query.timeline.zone_hint import TYPED_TIME_MARGIN_S, is_in_logs
-from pcmklog.report.code_blocks import omit_code
+from pcmklog.report.blocks.code_blocks import omit_code
 from pcmklog.report.facts import Row
 from pcmklog.report.notes.note_types import NotedEvent
 from pcmklog.report.wording import measure_seconds

@@ -25,7 +25,7 @@ from pcmklog.query.notes.labels import (
     split_label,
 )
 from pcmklog.query.notes.part_edits import extract_edits
-from pcmklog.report.code_blocks import SHELL, TABLE_ROW, fence_code
+from pcmklog.report.blocks.code_blocks import SHELL, TABLE_ROW, fence_code
 from pcmklog.report.notes.anchors import is_reference
 from pcmklog.report.notes.note_types import PartEdit
 from pcmklog.words import COMMAND

@@ -11,7 +11,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.notes.note_types import EditAction, PartEdit
 
 if TYPE_CHECKING:
-    from pcmklog.report.facts import Report
+    from pcmklog.report.data.types import Report
     from pcmklog.report.privacy.redactor import Redactor
 
 ACTIONS: dict[str, EditAction] = {

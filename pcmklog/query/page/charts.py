@@ -18,9 +18,9 @@ from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_seque
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.data.step_table.selection import find_table
 from pcmklog.report.data.step_table.tables import StepTables
-from pcmklog.report.facts import Report
+from pcmklog.report.data.step_table.types import StepTable
+from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import StepTable
 from pcmklog.report.sequences.listing import select_sequences
 from pcmklog.state.sequences.record import list_sequences
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.query.page.files import make_document
-from pcmklog.report.cib_listing import describe_fit, find_configuration, list_configuration, list_resource
+from pcmklog.query.show.cib_listing import describe_fit, find_configuration, list_configuration, list_resource
 from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso, join_first

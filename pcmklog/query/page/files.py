@@ -9,7 +9,7 @@ from pcmklog.query.show.files import StoredFile, list_files
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.report.data.lines.applications import hide_application_lines
 from pcmklog.report.data.lines.selection import MAX_LINE_BYTES, Place
-from pcmklog.report.paths import split_path
+from pcmklog.report.data.paths import split_path
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.state.host.logs.service_logs import find_undated_logs
 from pcmklog.store import Store

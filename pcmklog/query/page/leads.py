@@ -7,7 +7,7 @@ from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
-from pcmklog.report.leads import write_lead_lists
+from pcmklog.report.data.leads import write_lead_lists
 
 MAX_LEADS = 12  # of each list
 

@@ -13,7 +13,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.privacy.standins import NAMED, StandIns
 from pcmklog.query.search.patterns import BLANK, Alternatives, Run, make_literal, parse_pattern
 from pcmklog.report.privacy.secrets.known_values import fold_case
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 
 if TYPE_CHECKING:
     import numpy as np

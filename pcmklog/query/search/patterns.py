@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 
 MAX_GROUPS = 100  # each level of nesting takes a few frames of the stack
 TOKEN = compile_lazily(

@@ -18,12 +18,13 @@ from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import Line, PcmklogError
 from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.report import facts, use_report_zone, wording
+from pcmklog.report.data.paths import list_cited_files, list_short_paths
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.step_table.selection import find_table, list_overview
 from pcmklog.report.data.step_table.tables import StepTables
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import StepTable
-from pcmklog.report.paths import list_cited_files, list_short_paths
+from pcmklog.report.data.step_table.types import StepTable
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences

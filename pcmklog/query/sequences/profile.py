@@ -6,7 +6,8 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.sequences.answer import describe_sequence
 from pcmklog.query.sequences.views import MARKS, describe_divergence, describe_outcome, describe_software
 from pcmklog.query.whois import Profile, ProfileEntry, build_findings_chapter, format_time
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.sequences.timing import format_seconds
 
 

@@ -6,7 +6,7 @@ from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.report.blocks.model import Block, Document, Paragraph, Section, plain
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.document import list_blocks
-from pcmklog.report.narrative.parts.step_table import write_table
+from pcmklog.report.parts.step_table import write_table
 
 MORE_TABLES = "Further sequences went wrong. To see their tables, give an ID, a node or a time range."
 

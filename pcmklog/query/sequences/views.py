@@ -8,9 +8,9 @@ from itertools import groupby
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.blocks.model import plain
+from pcmklog.report.blocks.quotations import format_message
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
-from pcmklog.report.quotations import format_message
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
 from pcmklog.report.sequences.timing import format_offset, format_seconds
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width

@@ -20,7 +20,7 @@ from pcmklog.query.show.comparison import compare_copies, group_copies, list_mis
 from pcmklog.query.show.files import StoredFile, find_paths_ending_with, list_files
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.query.show.types import FileList, FileText, NumberedLine, Shown
-from pcmklog.report.paths import split_path
+from pcmklog.report.data.paths import split_path
 from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.words import listing, natural
 

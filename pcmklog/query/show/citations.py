@@ -8,7 +8,7 @@ from typing import NamedTuple, NoReturn
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.files import StoredFile
-from pcmklog.report.paths import match_paths, split_path
+from pcmklog.report.data.paths import match_paths, split_path
 from pcmklog.words import list_first
 
 SPAN = r"\d{1,18}(?:-\d{1,18})?"

@@ -11,7 +11,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.show.files import StoredFile
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.query.show.types import DiffLine, FileComparison, FileVersion, Remark
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.state.host.peers.own_values import generalize_line, identify_node
 from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.store import Store

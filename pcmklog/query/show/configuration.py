@@ -8,11 +8,11 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.pasted.cib import SEND
 from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.query.show.answer import show_place
+from pcmklog.query.show.cib_listing import describe_fit, list_configuration, list_resource
 from pcmklog.query.show.reader import FileReader
 from pcmklog.query.show.types import CONFIGURATION, ConfigurationListing, FileText, Shown
 from pcmklog.query.timeline.moments import resolve_moment
-from pcmklog.report.cib_listing import describe_fit, list_configuration, list_resource
-from pcmklog.report.paths import split_path
+from pcmklog.report.data.paths import split_path
 from pcmklog.state.config.in_force import NO_VERSION, SavedConfiguration, find_configuration
 from pcmklog.state.placement.history import describe_omissions, find_input
 from pcmklog.words import clock, day, list_first

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.query.show.types import BundleFile
-from pcmklog.report.paths import SEPARATOR
+from pcmklog.report.data.paths import SEPARATOR
 from pcmklog.store import Row, Store
 
 Clean = Callable[[Sequence[str]], list[str]]

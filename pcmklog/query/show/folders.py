@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.query.show.types import BundleFile, FileList
-from pcmklog.report.paths import split_path
+from pcmklog.report.data.paths import split_path
 from pcmklog.words import natural
 
 

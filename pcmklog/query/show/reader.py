@@ -13,11 +13,12 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.parsers.secret_names import announces_name
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile
-from pcmklog.report.paths import split_path
+from pcmklog.report.data.paths import split_path
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_process
-from pcmklog.report.privacy.secrets.masking import COVERED, HIDDEN, hide_spans
+from pcmklog.report.privacy.secrets.masking import COVERED, hide_spans
 from pcmklog.report.privacy.secrets.multiline import KEY_BLOCK, OPEN_END, OPEN_END_REACH, find_continued_secrets
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.changes.history import may_be_password
 from pcmklog.state.host.peers.line_values import classify_files, has_account_section, is_comment, list_hidden_spans

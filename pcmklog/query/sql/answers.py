@@ -25,7 +25,7 @@ from pcmklog.query.sql.syntax import parse_select
 from pcmklog.query.sql.text_patterns import infer_text_patterns, may_see_text
 from pcmklog.report.privacy.secrets.configured import is_secret_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.store import Store
 from pcmklog.words import Zone
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.line_copies import CopyCounter
-from pcmklog.report.quotations import condense_line
+from pcmklog.report.blocks.quotations import condense_line
 from pcmklog.report.wording import flatten_text, shorten
 from pcmklog.words import local
 

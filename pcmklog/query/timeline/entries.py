@@ -26,7 +26,7 @@ from pcmklog.timeline import Wanted
 from pcmklog.words import IN_UTC, Zone
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
     from pcmklog.query.timeline.time_parser import TimeContext
 
 DEFAULT_WITHIN_S = 60.0  # what is shown before and after the moment that was asked for

@@ -6,7 +6,7 @@ from functools import cache
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.show.files import find_paths_ending_with, list_files
 from pcmklog.query.show.types import BundleFile
-from pcmklog.report.paths import list_short_paths, split_path
+from pcmklog.report.data.paths import list_short_paths, split_path
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.store import Store
 

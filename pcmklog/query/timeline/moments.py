@@ -11,7 +11,7 @@ from pcmklog.state.placement.history import list_inputs
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 
 def resolve_moment(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], text: str) -> float:

@@ -32,7 +32,7 @@ from pcmklog.timeline import Wanted
 from pcmklog.words import Zone, local
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
     from pcmklog.privacy.standins import StandIns
     from pcmklog.query.timeline.filters import Comparison, Filter
     from pcmklog.report.privacy.redactor import Redactor

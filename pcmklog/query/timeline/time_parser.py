@@ -20,7 +20,7 @@ from pcmklog.query.incident_names import PREFIX, date_incident, find_incident
 from pcmklog.words import NODE_TIME, Zone, display_zone, local, natural
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 UNITS = {"ms": 0.001, "s": 1.0, "sec": 1.0, "second": 1.0, "m": 60.0, "min": 60.0, "minute": 60.0,
          "h": 3600.0, "hour": 3600.0, "d": DAY_S, "day": DAY_S}  # fmt: skip

@@ -17,7 +17,7 @@ from pcmklog.store import Store
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 # What one node saw of the cluster, and what was asked of each, at two moments.
 STATES = """

@@ -15,7 +15,7 @@ from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 __all__ = ["NOTHING", "Plan", "Step", "filter_by_incident", "find_transitions", "match_transitions"]
 

@@ -14,8 +14,8 @@ from pcmklog.query.why.incident import describe_incident, describe_last_incident
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
+from pcmklog.report.data.paths import list_cited_files, list_short_paths
 from pcmklog.report.narrative.entries import write_report_rows
-from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.state.cluster_state import find_state
 from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.explain import Placement
@@ -35,7 +35,7 @@ from pcmklog.timeline.entry import Entry
 from pcmklog.timeline.selection import fold_repeats, is_about, select_period
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.grouping.incidents import Incident
+    from pcmklog.incidents.incident import Incident
 
 MAX_FINDINGS = 6
 MAX_TRIED = 8  # CIBs, where the newest are damaged or lack the name

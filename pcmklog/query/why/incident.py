@@ -6,14 +6,15 @@ from math import inf
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
-from pcmklog.incidents.grouping.incidents import Incident, find_incidents
+from pcmklog.incidents.grouping.incidents import find_incidents
+from pcmklog.incidents.incident import Incident
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Json
+from pcmklog.report.data.postmortem.incident import write_incident
 from pcmklog.report.narrative.build import write_narrative
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.incident import write_incident
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.types import WORDING
 from pcmklog.store import Store

@@ -5,13 +5,13 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.incidents.causes.decisions import select_decisions
-from pcmklog.incidents.wording.decisions import describe_decision
+from pcmklog.incidents.impact.decisions import select_decisions
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.select import Plan, find_transitions
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
-from pcmklog.report.narrative.keys.reactions import write_settings
+from pcmklog.report.data.postmortem.reactions import write_settings
+from pcmklog.report.narrative.clauses.decisions import describe_decision
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies

@@ -22,8 +22,8 @@ from pcmklog.report.blocks.model import (
     plain,
 )
 from pcmklog.report.narrative.headings import CAUSE, EVIDENCE, IMPACT, WHAT_HAPPENED
-from pcmklog.report.narrative.parts.actions import HEADING
-from pcmklog.report.narrative.parts.events import write_event_table
+from pcmklog.report.parts.actions import HEADING
+from pcmklog.report.parts.events import write_event_table
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import NODE_TIME, full_stop, listing, shown_in
 

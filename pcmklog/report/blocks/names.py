@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Piece
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.words import NOBODY
 
 UNIT_ESCAPE = r"\\x[0-9a-f]{2}"  # systemd calls the mount of /srv/mail-spool `srv-mail\x2dspool.mount`

@@ -8,6 +8,7 @@ from typing import Literal
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.code_blocks import LIST_MARKER, TABLE_ROW, split_code
 from pcmklog.report.blocks.model import (
     Block,
     Code,
@@ -25,20 +26,20 @@ from pcmklog.report.blocks.model import (
     read_text,
 )
 from pcmklog.report.blocks.names import collect_names, mark_names
-from pcmklog.report.code_blocks import LIST_MARKER, TABLE_ROW, split_code
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts, Postmortem
-from pcmklog.report.narrative.types import Prose, Span
-from pcmklog.report.notes.note_steps import list_noted_steps
-from pcmklog.report.notes.restatements import EntryTraces
-from pcmklog.report.notes.withdrawal import trace_edited_entries
-from pcmklog.report.quotations import (
+from pcmklog.report.blocks.quotations import (
     condense_line,
     describe_command_zone,
     find_written_time,
     shorten_header,
     strip_message_prefix,
 )
+from pcmklog.report.data.postmortem.types import NOTES, Entry, NotedParts, Postmortem
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
+from pcmklog.report.narrative.types import Prose, Span
+from pcmklog.report.notes.note_steps import list_noted_steps
+from pcmklog.report.notes.restatements import EntryTraces
+from pcmklog.report.notes.withdrawal import trace_edited_entries
 from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from pcmklog.report import facts
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 
 COLOURS = range(1, 7)
 """The numbers of the CSS classes `n1` to `n6`."""

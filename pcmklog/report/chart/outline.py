@@ -7,9 +7,9 @@ from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.tracks import Frame, Period, stack_periods
 from pcmklog.report.chart.types import Bar, Chart, Lane, Row
+from pcmklog.report.data.postmortem import types as plain
+from pcmklog.report.data.postmortem.timeline import list_marked
 from pcmklog.report.narrative.entries import spell_prose
-from pcmklog.report.narrative.keys import types as plain
-from pcmklog.report.narrative.keys.timeline import list_marked
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.resources.tables import list_outages

@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from pcmklog.database.internal_errors import contain_errors
-from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, render_without_searches
 from pcmklog.model import AdviceStep, Finding, Section

@@ -10,14 +10,14 @@ from pcmklog import __version__
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.findings import evidence
-from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.findings.line_answers import answer_lines
-from pcmklog.incidents.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
+from pcmklog.incidents.grouping.clusters import Cluster
+from pcmklog.incidents.grouping.line_answers import answer_lines
+from pcmklog.incidents.grouping.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
+from pcmklog.incidents.impact.stops import Stops, find_stops
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.storm import select_abridged_findings
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.wording.verdict import write_verdict
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.excerpts import is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins
@@ -41,7 +41,10 @@ from pcmklog.report.data.lines.withheld_changes import withhold_changes
 from pcmklog.report.data.lines.withheld_events import withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
-from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
+from pcmklog.report.data.planned import describe_others, describe_planned, describe_work
+from pcmklog.report.data.postmortem.build import FindLeads, add_planned_work, add_review_title, build_postmortem
+from pcmklog.report.data.postmortem.scope import list_log_limits
+from pcmklog.report.data.postmortem.types import Entry, LineAccount, Paste, Postmortem, WorkEntry, make_entry
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
 from pcmklog.report.data.result import Result, decide_result, withhold_blind_all_clear
@@ -52,25 +55,15 @@ from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.span import build_span
 from pcmklog.report.data.step_table.tables import StepTables
+from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unchecked_rules import list_unchecked_rules
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
-from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
+from pcmklog.report.data.verdict import complete_verdict, serialize_verdict, write_verdict
 from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problems, write_line_entries
 from pcmklog.report.narrative.cluster import write_cluster_narrative
-from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
-from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import (
-    Entry,
-    LineAccount,
-    Paste,
-    Postmortem,
-    StepTable,
-    Waterfall,
-    WorkEntry,
-    make_entry,
-)
 from pcmklog.report.narrative.other_events import list_other_events
+from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
@@ -308,7 +301,7 @@ def _narrate(
     with contain_errors(store, "the wording of the final state"), incidents[0].bind_day() if cases else nullcontext():
         postmortem["narrative"] = write_cluster_narrative(stores, [*cases.values()], stops, window)
     if incidents:
-        from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
+        from pcmklog.report.data.postmortem.narratives import add_narratives  # noqa: PLC0415 - only an incident needs it
 
         add_narratives(postmortem, cases)
     if withhold:

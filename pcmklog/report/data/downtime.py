@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.incidents.impact.stops import Stops
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.data.planned import Stops
 from pcmklog.state.planned import Order
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.common.windows import INCIDENT_MARGIN_S, SLOW_JOB_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line, Section
-from pcmklog.report.data.waits import name_wait
+from pcmklog.report.narrative.clauses.waits import name_wait
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
 from pcmklog.state.host.boots.unit_spans import RUN, pair_unit_changes

@@ -12,7 +12,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.window import Window
 from pcmklog.model import Event, Finding
-from pcmklog.report.narrative.keys.types import Entry, make_entry
+from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, fill_placeholders, format_iso, listing, natural

@@ -10,7 +10,7 @@ from typing import Any
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Section
-from pcmklog.report.paths import list_cited_files
+from pcmklog.report.data.paths import list_cited_files
 from pcmklog.state.host.collected.files import find_named_outputs
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Row, Store

@@ -1,20 +1,24 @@
 """The keys `impact` and `present`: what the incidents did to services, and the state that services and nodes end in."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.impact.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.claims import describe_claim, describe_end_states
-from pcmklog.model import Section
+from pcmklog.model import Evidence, Section
 from pcmklog.report.data.services import serialize_outage
-from pcmklog.report.data.waits import build_wait_rows, describe_parts
+from pcmklog.report.narrative.clauses.claims import describe_claim, describe_end_states
+from pcmklog.report.narrative.clauses.waits import (
+    describe_parts,
+)
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MAX_ROWS = 500
+MAX_WAITS = 100  # of one outage, the longest
 
 
 def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: Sequence[str]) -> Section:
@@ -77,3 +81,24 @@ def _describe_node(claim: NodeEndState) -> Section:
         "incidents": [*claim.incidents],
         "text": describe_claim(claim),
     }
+
+
+def build_wait_rows(waits: Sequence[Wait], read_line: Callable[[int], Evidence | None]) -> list[Section]:
+    """Return the key `waits` of an outage, in order of time."""
+    longest = sorted(waits, key=lambda wait: -wait.seconds)[:MAX_WAITS]
+    rows: list[Section] = []
+    for wait in sorted(longest, key=lambda wait: wait.began):
+        line = None if wait.event is None else read_line(wait.event)
+        rows.append(
+            {
+                "name": wait.kind,
+                "seconds": round(wait.seconds, 3),
+                "since": format_iso(wait.began),
+                "until": format_iso(wait.ended),
+                "subject": wait.subject or None,
+                "operation": wait.task or None,
+                "node": wait.node or None,
+                "evidence": [build_evidence_row(line)] if line else [],
+            }
+        )
+    return rows

@@ -6,10 +6,10 @@ from pcmklog.incidents.claims.concluded import date_statement
 from pcmklog.incidents.claims.observed import PrimaryLost
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.claims import describe_claim
-from pcmklog.incidents.wording.verdict import date_sentence
 from pcmklog.report.data.services import list_incident_outages
 from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OperationSpanRow, OutageRow, TakeoverRow
+from pcmklog.report.data.verdict import date_sentence
+from pcmklog.report.narrative.clauses.claims import describe_claim
 from pcmklog.state.spans import OperationSpan
 from pcmklog.words import format_iso, natural
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.outages import MAX_NODES
-from pcmklog.report.narrative.keys.types import Entry, make_entry
+from pcmklog.report.data.postmortem.types import Entry, make_entry
+from pcmklog.report.narrative.clauses.outages import MAX_NODES
 from pcmklog.state.resources.left_down import DownService, Fate
 from pcmklog.words import list_first, natural
 

@@ -1,124 +1,31 @@
 """The stops that are no incident in sentences, for the keys `planned` and `other_stops` of the post-mortem."""
 
 from collections.abc import Iterator, Sequence
-from math import inf
-from typing import NamedTuple
 
 from pcmklog.common.windows import FAILBACK_S
-from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.window import Window
-from pcmklog.incidents.wording.outages import describe_outage
+from pcmklog.incidents.impact.stops import Stops, ToldWork, _find_work
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
-from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
-from pcmklog.report.narrative.keys.types import Entry, WorkEntry, make_entry
+from pcmklog.report.data.planned_work import write_work_entry
+from pcmklog.report.data.postmortem.types import Entry, WorkEntry, make_entry
+from pcmklog.report.narrative.clauses.outages import describe_outage
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
-from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
+from pcmklog.state.planned import Order
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
-from pcmklog.state.resources.tables import MOVES, Outage, group_by_service, index_services
-from pcmklog.state.unexplained import Stop, find_other_stops
+from pcmklog.state.resources.tables import MOVES, Outage
+from pcmklog.state.unexplained import Stop
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, format_iso, join_first, listing, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
-PROBING_S = 10.0  # after a node has rejoined, in which the cluster probes it
-
-
-class Stops(NamedTuple):
-    """The stops of a cluster that are in no incident; nobody has looked for the orders of the `older` ones."""
-
-    store: Store
-    planned: Sequence[Stop]
-    others: Sequence[Stop]
-    older: Sequence[Sequence[Outage]]
-    work: Sequence[ToldWork] = ()
-
-
-def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Window | None = None) -> Stops:
-    """Return the planned interruptions and the other stops: together they have each outage that no incident has.
-
-    Work that began an incident is not planned.  Beside incidents, a node that only left is not told.
-    """
-    window = window or Window(-inf, inf)
-    since, until, incidents = window.since, window.until, [*(one.incident for one in reports), *window.others]
-    told = {row for incident in incidents for row in incident.outages}
-    found = [one for one in find_planned(store, since, until) if told.isdisjoint(one.outages)]
-    begins = sorted(incident.began for incident in incidents if incident.began is not None)
-    planned = [*filter(None, (_select_untouched(one, begins) for one in found))]
-    told.update(row for one in planned for row in one.outages)
-    left = group_by_service(row for row in list_interrupted(store) if row not in told and since <= row.began <= until)
-    away = {absence for one in planned for absence in one.absences}
-    absences = [
-        one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
-    ]
-    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
-    ordered = {row: stop.order.ts for stop in found for row in stop.outages}
-    ordered |= {row: stop.order.ts for stop in others if stop.order for row in stop.outages}
-    work = select_work(store, reports, window, ordered)
-    others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
-    of_work = [
-        stop for stop in others if (own := _find_work(stop, work)) and own.outcome == "finished" and _is_over(stop)
-    ]
-    stops = sorted([*(Stop(one.order.ts, *one) for one in planned), *of_work], key=lambda stop: stop.ts)
-    dated = Stops(
-        store,
-        [one for one in stops if window.is_about(row.resource for row in one.outages)],
-        [one for one in others if one not in of_work and window.is_about(row.resource for row in one.outages)],
-        [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
-        work,
-    )
-    return _open_unwatched_begins(dated)
-
-
-def _open_unwatched_begins(stops: Stops) -> Stops:
-    """Return the stops without an earliest begin for the services that nobody had watched until they were stopped."""
-    services = index_services(stops.store)
-    opened = {
-        row: row._replace(earliest=None, basis="assumed")
-        for told in stops.work
-        for row in told.outages
-        if row.ended and told.work.is_unwatched_before(row, services[row.resource].parent)
-    }
-
-    def reopen(rows: Sequence[Outage]) -> tuple[Outage, ...]:
-        return tuple(opened.get(row, row) for row in rows)
-
-    return stops._replace(
-        planned=[stop._replace(outages=reopen(stop.outages)) for stop in stops.planned],
-        others=[stop._replace(outages=reopen(stop.outages)) for stop in stops.others],
-        older=[*map(reopen, stops.older)],
-        work=[told._replace(outages=reopen(told.outages)) for told in stops.work],
-    )
-
-
-def _is_over(stop: Stop) -> bool:
-    return all((*(row.ended for row in stop.outages), *(away.rejoined for away in stop.absences)))
-
-
-def _find_work(stop: Stop, work: Sequence[ToldWork]) -> ToldWork | None:
-    """Return the work whose entry tells all of a stop."""
-    for told in work:
-        holds = told.work.select("stop", "fence")
-        is_out = (any(hold.node == away.node and hold.covers(away.noticed) for hold in holds) for away in stop.absences)
-        if {*stop.outages} <= {*told.outages} and all(is_out):
-            return told
-    return None
-
-
-def _find_order_in_work(stop: Stop, work: Sequence[ToldWork]) -> Order | None:
-    """Return the command for a whole procedure that was running at a stop."""
-    told = _find_work(stop, work)
-    commands = (mark.command for mark in (told.work.marks if told else ()))
-    return next((command for command in commands if command and command.ts <= stop.ts <= (command.until or -inf)), None)
 
 
 def describe_work(stops: Stops, may_quote: LineFilter) -> list[WorkEntry]:
@@ -162,12 +69,6 @@ def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork]
         is_move = all(outage.reason in MOVES for outage in stop.outages)
         entries.append(entry | {"is_of_work": _find_work(stop, work) is not None, "is_move": is_move})
     return entries
-
-
-def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> Interruption | None:
-    """Return what was over before an incident began: the services may be back long before the node is."""
-    parts = [interruption, interruption._replace(absences=())] if interruption.outages else [interruption]
-    return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + PROBING_S)), None)
 
 
 def _describe_effects(interruption: Stop) -> Iterator[str]:

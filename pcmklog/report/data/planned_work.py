@@ -1,24 +1,18 @@
 """The key `planned_work` of the post-mortem: what was done to the cluster, what it cost, and what is left."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from math import inf
-from typing import NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.causes.suspects.missteps import list_misstep_remedies
-from pcmklog.incidents.claims.concluded import is_misstep
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.grouping.incidents import Incident
 from pcmklog.incidents.impact.downtime import list_down_meanwhile, measure_downtime
-from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.impact.stops import ToldWork
 from pcmklog.incidents.steps.action import render_step
-from pcmklog.incidents.window import Window
-from pcmklog.incidents.wording.claims import capitalize_clause
-from pcmklog.incidents.wording.planned_work import describe_misstep, describe_step, describe_steps
 from pcmklog.model import Finding, Line
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
-from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry
+from pcmklog.report.data.postmortem.types import Entry, WorkEntry, make_entry
+from pcmklog.report.narrative.clauses.planned_work import describe_misstep, describe_step, describe_steps
 from pcmklog.report.narrative.lengths import spell_duration, spell_total
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
@@ -26,94 +20,15 @@ from pcmklog.state.membership.missing_members import list_members_without_logs
 from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import MAINTENANCES, STEP_REACTION_S, Work, WorkStep
-from pcmklog.state.procedures.recognition import PROCEDURE_STEP_GAP_S
-from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import Outage, group_by_service
+from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import Span
 from pcmklog.store import Store
-from pcmklog.words import clock, format_iso, full_stop, list_first, listing, natural, times, told_on
+from pcmklog.words import capitalize_clause, clock, format_iso, full_stop, list_first, listing, natural, times, told_on
 
 MODES = ("standby", *MAINTENANCES)
-NO_WORK = -1
 MAX_SERVICES = 3  # that are named in an entry
 MAX_COMMANDS, MAX_COMMAND_CHARACTERS = 2, 120  # in one sentence; the steps of an entry have all commands
-
-
-class ToldWork(NamedTuple):
-    """A piece of work with the outages that no incident has, and the incidents that began during it."""
-
-    work: Work
-    outages: tuple[Outage, ...]
-    incidents: tuple[Incident, ...]
-    is_minor: bool
-
-    @property
-    def outcome(self) -> WorkOutcome:
-        if self.incidents:
-            return "incident"
-        if any(misstep.is_open for misstep in self.work.missteps) or self.work.marks[-1].until == inf:
-            return "unfinished"
-        return "deviated" if self.work.missteps else "finished"
-
-    def list_summed(self) -> list[Outage]:
-        """Return the outages whose length its entry gives: those of the services that came back in the end."""
-        left = {name for row in merge_outages(self.outages) if row.ended is None for name in row.resources}
-        return [row for row in self.outages if row.resource not in left]
-
-
-def select_work(
-    store: Store, reports: Sequence[IncidentReport], window: Window, ordered: Mapping[Outage, float]
-) -> list[ToldWork]:
-    """Return the work of a time range.  What began in the course of an incident is its repair, and was not planned.
-
-    `ordered` has the time of the command or change that asked for an outage.
-    """
-    incidents = [*(report.incident for report in reports), *window.others]
-    planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
-    told = {row for incident in incidents for row in incident.outages}
-    costs: dict[int, list[Outage]] = {}
-    for stop in group_by_service(row for row in list_interrupted(store) if row not in told) if planned else ():
-        numbers = [_find_owner(planned, row, ordered.get(row, -inf)) for row in stop]
-        of_stop = max(numbers) if all(row.ended for row in stop) else NO_WORK  # the rest of a group goes with a member
-        for row, number in zip(stop, numbers, strict=True):
-            costs.setdefault(of_stop if number == NO_WORK else number, []).append(row)
-    causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
-    blamed = {claim.evidence[0]: incident for claim, incident in causes}
-    found = []
-    for number, work in enumerate(planned):
-        if work.began <= window.until and window.since <= work.ended:
-            caused = [blamed.get(misstep.proof) for misstep in work.missteps]
-            hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
-            is_near = any(_find_work_before(planned, incident) is work for incident in incidents)
-            is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not is_near)
-            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
-    return [told for told in found if window.is_about(row.resource for row in told.outages)]
-
-
-def _find_owner(planned: Sequence[Work], outage: Outage, ordered: float) -> int:
-    """Return the place of the work with the latest step that can have made an outage."""
-    dates = (work.date_step_for(outage, ordered) for work in planned)
-    return max(((at, number) for number, at in enumerate(dates) if at is not None), default=(0.0, NO_WORK))[1]
-
-
-def _is_repair(work: Work, incident: Incident) -> bool:
-    if incident.began is None or work.began <= incident.began + SAME_MOMENT_S:
-        return False
-    is_down = incident.is_open and work.procedure.is_routine
-    return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
-
-
-def _find_work_before(planned: Sequence[Work], incident: Incident) -> Work | None:
-    """Return the last work shortly before an incident that is more than routine."""
-    near = (
-        work for work in reversed(planned) if incident.began is None or _is_hit(work, incident, PROCEDURE_STEP_GAP_S)
-    )
-    return next((work for work in near if not work.procedure.is_routine), None)
-
-
-def _is_hit(work: Work, incident: Incident, after_s: float = STEP_REACTION_S) -> bool:
-    return incident.began is not None and work.began - SAME_MOMENT_S <= incident.began <= work.ended + after_s
 
 
 def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> WorkEntry:

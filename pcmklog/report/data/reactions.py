@@ -5,7 +5,7 @@ from math import inf
 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.report.narrative.keys.types import Entry
+from pcmklog.report.data.postmortem.types import Entry
 from pcmklog.store import Store
 
 
@@ -13,8 +13,8 @@ def describe_other_reactions(store: Store, reports: Sequence[IncidentReport], wi
     """Return the entries; there are none without a configuration, or without logs of Pacemaker or Corosync."""
     if not (store.has("setting") and (store.has("transition.calculated") or store.has("totem.token_lost"))):
         return []
-    from pcmklog.incidents.causes.decisions import is_unusual, list_other_decisions  # noqa: PLC0415 - not for a paste
-    from pcmklog.report.narrative.keys.reactions import write_decisions  # noqa: PLC0415
+    from pcmklog.incidents.impact.decisions import is_unusual, list_other_decisions  # noqa: PLC0415 - not for a paste
+    from pcmklog.report.data.postmortem.reactions import write_decisions  # noqa: PLC0415
     from pcmklog.state.reactions.history import is_aborted_move  # noqa: PLC0415
 
     window = window or Window(-inf, inf)

@@ -4,21 +4,20 @@ import textwrap
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
 from pcmklog.report.data.types import VerdictStatus
 from pcmklog.report.facts import Row, get_rows, get_section
+from pcmklog.report.narrative.types import ALL_CLEAR
 from pcmklog.state.status.commands import FailedCommand
 from pcmklog.store import Store
-from pcmklog.words import count_failed_checks, list_first
+from pcmklog.words import capitalize_clause, count_failed_checks, list_first
 
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf", "pacemaker.env")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 ANY_CLUSTER_EVENT = "select 1 from event where daemon not in (select name from daemon where family = 'system') limit 1"
 MAX_NODES = 3
 MAX_QUOTED_CHARS = 200
-ALL_CLEAR = "The cluster recorded no failure"  # logs cannot prove that nothing failed
 NO_KNOWN_FAULT = "No known fault found"
 NO_SERIOUS_FAULT = "No serious fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"

@@ -6,7 +6,8 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.sequences.faults import SequenceFault
 from pcmklog.incidents.sequences.missing import list_missing_sequences
 from pcmklog.model import Finding, Line, Section
-from pcmklog.report.narrative.keys.types import Postmortem, StepFault
+from pcmklog.report.data.postmortem.types import Postmortem
+from pcmklog.report.sequences.types import StepFault
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
 from pcmklog.state.sequences.record import Step, list_sequences

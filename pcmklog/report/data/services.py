@@ -7,9 +7,9 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.impact.downtime import measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.outages import describe_length
 from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
+from pcmklog.report.narrative.clauses.outages import describe_length
 from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.places import Place, find_places

@@ -5,7 +5,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.causes.grades import ACTS
+from pcmklog.incidents.claims.grades import ACTS
+from pcmklog.incidents.impact.stops import Stops
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -16,9 +17,8 @@ from pcmklog.report.data.downtime import (
     list_incident_outages,
     list_other_outages,
 )
-from pcmklog.report.data.planned import Stops
-from pcmklog.report.narrative.keys.overview import sum_downtime
-from pcmklog.report.narrative.keys.types import Downtime, Period, PeriodKind, ServiceDowntime, Span, SpanLane
+from pcmklog.report.data.postmortem.overview import sum_downtime
+from pcmklog.report.data.postmortem.types import Downtime, Period, PeriodKind, ServiceDowntime, Span, SpanLane
 from pcmklog.report.narrative.lengths import measure_total
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.absences import read_absences

@@ -7,8 +7,8 @@ from pcmklog.common.spans import merge_spans
 from pcmklog.common.windows import INCIDENT_MARGIN_S
 from pcmklog.incidents.causes.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.explain import MAX_DETAILED
-from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.grouping.incidents import Incident
+from pcmklog.incidents.grouping.clusters import Cluster
+from pcmklog.incidents.incident import Incident
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.store import Store
 from pcmklog.words import format_iso

@@ -7,7 +7,7 @@ from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.narrative.keys.types import Postmortem
+from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.notes.note_types import CaseNotes
 
 

@@ -12,16 +12,11 @@ from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
 from pcmklog.report.data.step_table.subjects import describe_failure, list_failed_operations, map_first_operations
 from pcmklog.report.data.step_table.tables import StepTables
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import (
-    BrokenOrder,
-    StepFault,
-    StepTable,
-    Waterfall,
-    WaterfallSequence,
-    WaterfallStep,
-)
+from pcmklog.report.data.step_table.types import StepTable
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.sequences.timing import add_faults, list_broken_orders, list_step_models
+from pcmklog.report.sequences.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.state.host.boots.sequence_steps import (
     TASKS,
     HostStep,

@@ -8,11 +8,11 @@ from pcmklog.report.blocks.model import (
     make_section,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
-from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts import (
+from pcmklog.report.parts import (
     answer,
     background,
     environment,
@@ -21,9 +21,9 @@ from pcmklog.report.narrative.parts import (
     overview,
     proof,
 )
-from pcmklog.report.narrative.parts.account import Account, list_accounts
-from pcmklog.report.narrative.parts.actions import write_actions
-from pcmklog.report.narrative.parts.comparisons import write_comparisons
+from pcmklog.report.parts.account import Account, list_accounts
+from pcmklog.report.parts.actions import write_actions
+from pcmklog.report.parts.comparisons import write_comparisons
 
 
 def build_brief(report: Report) -> list[Block]:

@@ -13,11 +13,12 @@ from pcmklog.report.blocks.model import (
     make_section,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
-from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts import (
+from pcmklog.report.notes import authored
+from pcmklog.report.parts import (
     answer,
     background,
     custom_rules,
@@ -31,11 +32,10 @@ from pcmklog.report.narrative.parts import (
     proof,
     short_input,
 )
-from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
-from pcmklog.report.narrative.parts.actions import write_actions
-from pcmklog.report.narrative.parts.comparisons import write_comparisons
-from pcmklog.report.narrative.parts.step_table import write_step_table
-from pcmklog.report.notes import authored
+from pcmklog.report.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.parts.actions import write_actions
+from pcmklog.report.parts.comparisons import write_comparisons
+from pcmklog.report.parts.step_table import write_step_table
 
 TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "healthy"}
 MAX_EXPLAINED = 4  # of several incidents; the table and the steps cover all

@@ -7,11 +7,12 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs, make_section
 from pcmklog.report.blocks.writer import Reader, Writer
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
-from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts import (
+from pcmklog.report.notes import authored
+from pcmklog.report.parts import (
     answer,
     background,
     environment,
@@ -22,13 +23,12 @@ from pcmklog.report.narrative.parts import (
     overview,
     proof,
 )
-from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
-from pcmklog.report.narrative.parts.actions import has_noted_steps, write_actions
-from pcmklog.report.narrative.parts.comparisons import write_comparisons
-from pcmklog.report.narrative.parts.customer_steps import adapt_report
-from pcmklog.report.narrative.parts.guides import write_guides
-from pcmklog.report.narrative.parts.step_table import write_step_table
-from pcmklog.report.notes import authored
+from pcmklog.report.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.parts.actions import has_noted_steps, write_actions
+from pcmklog.report.parts.comparisons import write_comparisons
+from pcmklog.report.parts.customer_steps import adapt_report
+from pcmklog.report.parts.guides import write_guides
+from pcmklog.report.parts.step_table import write_step_table
 
 MAX_DETAILED = 30  # incidents with a section of their own
 

@@ -5,6 +5,8 @@ from collections.abc import Iterator
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.build import suggest_reading
+from pcmklog.report.data.postmortem.types import Note
 from pcmklog.report.log_excerpt.excerpt import (
     has_account,
     is_listed_excerpt,
@@ -13,11 +15,9 @@ from pcmklog.report.log_excerpt.excerpt import (
     write_requests,
 )
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.build import suggest_reading
-from pcmklog.report.narrative.keys.types import Note
-from pcmklog.report.narrative.parts import background, environment, lacks, no_incident, nodes, proof
-from pcmklog.report.narrative.parts.actions import has_noted_steps, write_review_actions
 from pcmklog.report.notes import authored
+from pcmklog.report.parts import background, environment, lacks, no_incident, nodes, proof
+from pcmklog.report.parts.actions import has_noted_steps, write_review_actions
 
 
 def build_review(writer: Writer) -> Document:

@@ -16,13 +16,14 @@ from pcmklog.report.blocks.model import (
     make_section,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.build import suggest_evidence
+from pcmklog.report.data.postmortem.types import Note
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import full_text, review
-from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.build import suggest_evidence
-from pcmklog.report.narrative.keys.types import Note
-from pcmklog.report.narrative.parts import (
+from pcmklog.report.notes import authored
+from pcmklog.report.parts import (
     answer,
     background,
     custom_rules,
@@ -34,11 +35,10 @@ from pcmklog.report.narrative.parts import (
     overview,
     proof,
 )
-from pcmklog.report.narrative.parts.account import Account, list_accounts
-from pcmklog.report.narrative.parts.actions import write_actions, write_review_actions
-from pcmklog.report.narrative.parts.comparisons import write_comparisons
-from pcmklog.report.narrative.parts.step_table import write_step_table
-from pcmklog.report.notes import authored
+from pcmklog.report.parts.account import Account, list_accounts
+from pcmklog.report.parts.actions import write_actions, write_review_actions
+from pcmklog.report.parts.comparisons import write_comparisons
+from pcmklog.report.parts.step_table import write_step_table
 
 MAX_LISTED_INCIDENTS = 12
 MAX_QUOTED_CHARACTERS = 160  # with its citation, a line of evidence then takes at most two lines of a wide terminal

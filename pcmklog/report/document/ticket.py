@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.types import PasteLine
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.postmortem import build_postmortem
-from pcmklog.report.facts import Report
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import PasteLine
-from pcmklog.report.narrative.parts import details, guidance, nodes
-from pcmklog.report.narrative.parts.findings import LINE_LENGTH, FindingList
+from pcmklog.report.parts import details, guidance, nodes
+from pcmklog.report.parts.findings import LINE_LENGTH, FindingList
 
 DETAILED = (10, 3, 1, 0)  # the numbers of incidents with a section of their own
 

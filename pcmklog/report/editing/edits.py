@@ -9,6 +9,7 @@ from difflib import SequenceMatcher
 
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Document, Items, ListedLine, Paragraph, Section, TableRow, read_text
+from pcmklog.report.data.types import Report
 from pcmklog.report.editing.units import (
     JOINT,
     Unit,
@@ -18,7 +19,6 @@ from pcmklog.report.editing.units import (
     spell_blocks,
     spell_unit,
 )
-from pcmklog.report.facts import Report
 from pcmklog.report.notes.note_types import PartEdit
 
 

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
+from pcmklog.report.blocks.code_blocks import fence_code
 from pcmklog.report.blocks.model import (
     Block,
     Code,
@@ -29,11 +30,10 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.code_blocks import fence_code
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.postmortem import build_postmortem
-from pcmklog.report.facts import Report
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.parts.account import Account, list_accounts, split_accounts
 
 TITLE_KEY, JOINT = "Title", " > "
 HEADING_WORDS, TEXT_WORDS, MAX_WORDS = 6, 10, 30  # the number of words in a key

@@ -9,8 +9,9 @@ from markupsafe import Markup
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import Block, Text, make_list, make_paragraphs, make_part, spell_plainly
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.types import Entry
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
-from pcmklog.report.facts import Report
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import format_blocks
 from pcmklog.report.html.part_rows import PageRow, arrange_rows, format_sections, select_sections
@@ -18,8 +19,8 @@ from pcmklog.report.html.timeline_table import list_case_events, render_timeline
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import Entry
-from pcmklog.report.narrative.parts import (
+from pcmklog.report.notes import authored
+from pcmklog.report.parts import (
     actions,
     answer,
     no_incident,
@@ -27,10 +28,9 @@ from pcmklog.report.narrative.parts import (
     overview,
     proof,
 )
-from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
-from pcmklog.report.narrative.parts.comparisons import write_comparisons
-from pcmklog.report.narrative.parts.step_table import write_step_table
-from pcmklog.report.notes import authored
+from pcmklog.report.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.parts.comparisons import write_comparisons
+from pcmklog.report.parts.step_table import write_step_table
 
 
 class PageAccounts:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.report import facts
 from pcmklog.report.data.lines.messages import count_header_words
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 
 RECOGNISED = 1  # the meaning of a line of which no more is known
 ONLY_MESSAGE = -1  # in place of the words of a header

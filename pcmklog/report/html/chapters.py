@@ -6,14 +6,16 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
-from pcmklog.report import facts, order, wording
+from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import join_texts, plain
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data import finding_order as order
+from pcmklog.report.data.finding_order import CausalChain
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.html import repeats
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.repeats import FoldedChain, RepeatedFinding
-from pcmklog.report.order import CausalChain
 from pcmklog.words import natural
 
 MANY = 30

@@ -18,9 +18,9 @@ from pcmklog.report.blocks.model import (
     Text,
     spell_plainly,
 )
+from pcmklog.report.data.types import Report
 from pcmklog.report.editing.edits import apply_edits, get_edits, make_document
 from pcmklog.report.editing.units import Figure, Item, Unit, build_units, spell_unit, split_blocks
-from pcmklog.report.facts import Report
 from pcmklog.report.html.customer_chart import format_final_chart
 from pcmklog.report.html.document import DEEPEST_HEADING, format_text
 from pcmklog.report.html.scripts import read_styles

@@ -14,10 +14,10 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.marks import number_events
 from pcmklog.report.editing.units import JOINT, Figure
 from pcmklog.report.html.chart import render_chart
-from pcmklog.report.narrative.parts.account import Account, list_accounts
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.notes.rejection import reject_cause
 from pcmklog.report.notes.timeline_edits import locate_event
+from pcmklog.report.parts.account import Account, list_accounts
 
 CAUSE = f"{JOINT}Cause"  # the end of the key whose removal selects the chart without our cause
 KEPT_ATTRIBUTES = ("class", "style")

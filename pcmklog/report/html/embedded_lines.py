@@ -10,7 +10,8 @@ import numpy as np
 
 from pcmklog.report import facts, wording
 from pcmklog.report.data.lines.messages import group_like_messages
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.html.added_rows import AddedRow, list_added_rows
 from pcmklog.words import listing
 

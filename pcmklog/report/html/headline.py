@@ -7,8 +7,8 @@ from markupsafe import Markup
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Piece, spell_plainly
 from pcmklog.report.html.document import format_text
-from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import Outcome
+from pcmklog.report.parts.account import Account
 
 CHECK_MARK = Markup('<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="m3 8.5 3.2 3.2L13 4.5"/></svg>')
 

@@ -12,9 +12,9 @@ from pcmklog.report.html.action_outline import outline_actions
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
-from pcmklog.report.narrative.parts import overview
-from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.report.parts import overview
+from pcmklog.report.parts.account import Account
 
 
 class ListedIncident(NamedTuple):

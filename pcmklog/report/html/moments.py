@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.report import facts, node_states, wording
-from pcmklog.report.facts import Report
+from pcmklog.report import facts, wording
+from pcmklog.report.data.types import Report
+from pcmklog.report.html import node_states
 
 QUORUM = {"quorate": "quorum", "inquorate": "no quorum", "member": "quorum not logged"}
 AFTER_END_MS = 1000  # a state that the logs end with also holds for their last line

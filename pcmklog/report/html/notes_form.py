@@ -5,9 +5,10 @@ import json
 from markupsafe import Markup
 
 from pcmklog.report import facts
+from pcmklog.report.data.types import Report
 from pcmklog.report.editing.edits import get_edits, list_changes
 from pcmklog.report.editing.units import Figure, Unit, build_units
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.facts import Row
 from pcmklog.report.html.customer import CopyWriter
 from pcmklog.report.html.customer_chart import CAUSE, format_editable_chart
 from pcmklog.report.html.packed_accounts import AccountPacker

@@ -15,14 +15,19 @@ from typing import Any, NamedTuple, cast
 from jinja2 import Environment
 from markupsafe import Markup
 
-from pcmklog.report import actions, config_changes, facts, order, status_output, upstream, wording
+from pcmklog.report import facts, upstream, wording
 from pcmklog.report.blocks.model import spell_plainly
-from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data import finding_order
+from pcmklog.report.data.finding_order import CausalChain
+from pcmklog.report.data.postmortem import tables
+from pcmklog.report.data.postmortem.types import LINES_HEADING
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.html import (
     accounts,
     action_outline,
     chapters,
+    config_changes,
     durations,
     embedded_lines,
     headline,
@@ -46,11 +51,9 @@ from pcmklog.report.html.prose import (
 from pcmklog.report.html.scripts import link_modules, read_asset, read_styles
 from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
 from pcmklog.report.log_excerpt import paste_wording
-from pcmklog.report.narrative.keys import tables
-from pcmklog.report.narrative.keys.types import LINES_HEADING
-from pcmklog.report.narrative.parts import background, no_incident, proof
 from pcmklog.report.notes import authored
-from pcmklog.report.order import CausalChain
+from pcmklog.report.parts import background, cluster_actions, no_incident, proof, status_output
+from pcmklog.report.parts.evidence_context import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.picture import plot_data, svg
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.shapes import Box
@@ -79,7 +82,7 @@ WORDS = (
     tabs,
     listing,
     timing,
-    actions,
+    cluster_actions,
     facts,
     settings,
     process_tree,
@@ -177,7 +180,7 @@ def _page(
     report: Report, limits: PageLimits, figure: plot_data.PlotData | None, fragments: Fragments
 ) -> tuple[str, int]:
     """Return the page without its lines, and how many bytes of it are the accounts of incidents."""
-    told = order.list_causal_chains(report)
+    told = finding_order.list_causal_chains(report)
     shown = _shown(told, limits)
     paper = fragments.once("paper", caller=partial(_draw_paper, report))
     scripts = {

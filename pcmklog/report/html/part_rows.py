@@ -8,8 +8,8 @@ from markupsafe import Markup
 from pcmklog.report.blocks.model import Block, Section, spell_plainly
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.parts import actions
 from pcmklog.report.narrative.types import STATE_HEADING
+from pcmklog.report.parts import actions
 
 HEADINGS = {
     "of-question": headings.QUESTION,

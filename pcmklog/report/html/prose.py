@@ -8,7 +8,7 @@ from markupsafe import Markup, escape
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
-from pcmklog.report.code_blocks import split_code
+from pcmklog.report.blocks.code_blocks import split_code
 
 BREAK = Markup("/<wbr>")
 PLAIN = compile_lazily(r"[\w :./+-]*", re.ASCII)

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pcmklog.report.data.finding_order import CausalChain, LinkedFinding
 from pcmklog.report.facts import Row
-from pcmklog.report.order import CausalChain, LinkedFinding
 
 
 class RepeatedFinding(NamedTuple):

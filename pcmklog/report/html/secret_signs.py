@@ -8,7 +8,7 @@ from typing import TypedDict
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import NAMES, WORDS
 from pcmklog.report.privacy.secrets.commands import PROGRAMS
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 
 FLAGS = compile_lazily(r"^\(\?[im]+\)")
 CASE_SENSITIVE = "(?-i:"

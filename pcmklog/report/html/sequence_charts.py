@@ -8,11 +8,11 @@ from markupsafe import Markup
 from pcmklog.report import facts
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.types import Chart
+from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import format_blocks
 from pcmklog.report.html.packed_accounts import AccountPacker
-from pcmklog.report.narrative.keys.types import StepTable
-from pcmklog.report.narrative.parts.step_table import make_table, write_table
+from pcmklog.report.parts.step_table import make_table, write_table
 from pcmklog.report.sequences.timing import TimedSequence
 
 MAX_PLAIN = 4  # charts that need no script

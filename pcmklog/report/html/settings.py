@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 
 COLUMNS = 6
 """With more nodes than this the values stand with the nodes that have them."""

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report
+from pcmklog.report.data.postmortem.types import PeriodKind, Span, SpanLane
+from pcmklog.report.data.types import Report
 from pcmklog.report.html.time_scale import TimeScale, make_scale
-from pcmklog.report.narrative.keys.types import PeriodKind, Span, SpanLane
 
 NAMES: dict[PeriodKind, str] = {
     "outage": "down",

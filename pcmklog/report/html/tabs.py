@@ -8,10 +8,10 @@ from markupsafe import Markup
 from pcmklog.report import facts
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.tabs.types import EventSelection, NodeTab, OutageTabRow, Tabs
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.html.document import format_text
-from pcmklog.report.narrative.parts.events import EVENT_COLUMN, write_event_table
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.parts.events import EVENT_COLUMN, write_event_table
 
 MAX_CARDS = 48
 MAX_OUTAGES = 500  # rows of one tab

@@ -8,13 +8,13 @@ from pcmklog.report import facts
 from pcmklog.report.blocks.model import TableRow, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.marks import is_fault_event, number_events
+from pcmklog.report.data.postmortem.timeline import count_left_out
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
-from pcmklog.report.narrative.keys.timeline import count_left_out
-from pcmklog.report.narrative.parts.account import apply_wording
-from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.parts.account import apply_wording
+from pcmklog.report.parts.events import write_event_table
 from pcmklog.report.wording import escape_controls, format_count
 
 TABLE = Markup(

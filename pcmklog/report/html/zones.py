@@ -4,9 +4,10 @@ from datetime import datetime
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.quotations import NODE_TIME_REMARK
+from pcmklog.report.blocks.quotations import NODE_TIME_REMARK
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
+from pcmklog.report.parts.account import Account
 
 TIME_OR_DATE = compile_lazily(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")
 CONTEXT = 10  # characters on each side of a quoted time, by which it is recognised

@@ -15,13 +15,13 @@ from pcmklog.report.blocks.model import (
     make_section,
     plain,
 )
+from pcmklog.report.blocks.quotations import describe_command_zone
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.types import LineAccount, Note, find_line_account
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import LineAccount, Note, find_line_account
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
-from pcmklog.report.quotations import describe_command_zone
 
 REQUESTS_HEADING = "What to ask for"
 

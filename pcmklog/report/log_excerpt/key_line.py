@@ -4,8 +4,8 @@ from collections.abc import Collection, Sequence
 
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.findings.line_answers import ALARMING
-from pcmklog.incidents.findings.open_lines import NEEDED_UNIT
+from pcmklog.incidents.grouping.line_answers import ALARMING
+from pcmklog.incidents.grouping.open_lines import NEEDED_UNIT
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.concluded import KnownProblem
-from pcmklog.incidents.findings.line_answers import LineAnswer
-from pcmklog.incidents.findings.open_lines import OpenLine
+from pcmklog.incidents.grouping.line_answers import LineAnswer
+from pcmklog.incidents.grouping.open_lines import OpenLine
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.catalog.meanings import describe_kind
 from pcmklog.model import Evidence, Finding
+from pcmklog.report.data.postmortem.types import KnownProblemRow, LineEntry, make_entry
 from pcmklog.report.log_excerpt.numbers import describe_numbers
-from pcmklog.report.narrative.keys.types import KnownProblemRow, LineEntry, make_entry
 from pcmklog.rules.advice.guard import write_plain_step
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.words import describe_match, describe_releases, describe_remedy

@@ -7,10 +7,10 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog.meanings import MAX_CHARS, describe_line
 from pcmklog.parsers.status import PROMPT
-from pcmklog.report.agent_lines import describe_cause
 from pcmklog.report.log_excerpt.lines import describe_answer
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
+from pcmklog.report.narrative.agent_lines import describe_cause
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects

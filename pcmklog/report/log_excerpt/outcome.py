@@ -7,14 +7,14 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.findings.line_answers import NUMBER
-from pcmklog.incidents.findings.open_lines import NEEDED_UNIT, OpenLine
+from pcmklog.incidents.grouping.line_answers import NUMBER
+from pcmklog.incidents.grouping.open_lines import NEEDED_UNIT, OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.model import GRAVE, Finding, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
+from pcmklog.report.data.postmortem.types import OutcomeKind
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
 from pcmklog.report.log_excerpt.ties import is_of_cluster_or_service
-from pcmklog.report.narrative.keys.types import OutcomeKind
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.known.errors import find_level
 from pcmklog.rules.known.speakers import PROMPT

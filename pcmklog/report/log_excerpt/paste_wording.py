@@ -2,8 +2,9 @@
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
-from pcmklog.report.facts import Report, get_rows
-from pcmklog.report.narrative.keys.types import LineAccount, Paste, PasteLine
+from pcmklog.report.data.postmortem.types import LineAccount, Paste, PasteLine
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import get_rows
 from pcmklog.report.narrative.lengths import spell_duration
 
 UNSET_ARGUMENTS = compile_lazily(

@@ -9,14 +9,14 @@ from math import inf
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.agent_lines import is_of_agent
-from pcmklog.incidents.findings.line_answers import ALARMING, LineAnswer
+from pcmklog.incidents.grouping.line_answers import ALARMING, LineAnswer
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Event, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.parsers.software.meanings import read_service_line
-from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.report.log_excerpt.paste_facts import name_subject
+from pcmklog.report.narrative.agent_lines import AgentLine, read_agent_line
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import PLACES, read_short_input
 from pcmklog.rules.known.matching import Proof, Record

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 
 from pcmklog.incidents.failures.agent_lines import is_of_agent
-from pcmklog.incidents.findings.open_lines import NEEDED_UNIT
+from pcmklog.incidents.grouping.open_lines import NEEDED_UNIT
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.catalog.meanings import describe_line
 from pcmklog.parsers.daemons import get_family

@@ -1,7 +1,7 @@
 """The short list of outages for a customer, `--format outages`."""
 
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.postmortem import build_outage_list
-from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import render_document
 
 

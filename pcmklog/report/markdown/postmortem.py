@@ -5,9 +5,9 @@ from itertools import takewhile
 from urllib.parse import quote
 
 from pcmklog.report.blocks.model import Block, Section, spell_plainly
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.editing.edits import build_edited_postmortem, get_edits
-from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import list_blocks, render_document
 from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.narrative import headings

@@ -2,8 +2,8 @@
 
 from bisect import bisect_right
 
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.ticket import Details, close_cut_analysis, list_analyses
-from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import cut_document, render_document
 
 LONGEST = 30_000

@@ -5,21 +5,22 @@ from math import inf
 
 from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.causes.grades import is_symptom
-from pcmklog.incidents.causes.main_cause import has_several_harms, name_main_cause
+from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates, SecondaryMissing
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import is_inferred
-from pcmklog.incidents.wording.claims import describe_claim
-from pcmklog.incidents.wording.impact import get_time_of_effect
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import word_cause, write_cause
 from pcmklog.report.narrative.claims import list_names, word_because
+from pcmklog.report.narrative.clauses.claims import describe_claim
 from pcmklog.report.narrative.context import IncidentContext, lasts_to_end
 from pcmklog.report.narrative.final_state import describe_unrecovered, judge_outcome
 from pcmklog.report.narrative.impact import describe_delay, describe_returned_nodes, name_nodes_out
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
+from pcmklog.report.narrative.main_cause import name_main_cause
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import (
     capitalize,

@@ -1,9 +1,5 @@
-"""Add the narrative of each incident to the post-mortem of a report."""
+"""Put the narrative of an incident together from its parts."""
 
-import logging
-from collections.abc import Mapping
-
-from pcmklog.database.internal_errors import contain_errors
 from pcmklog.report.narrative.brief import write_brief
 from pcmklog.report.narrative.cause import list_cause_sentences, quote_deciding_error, write_cause, write_error
 from pcmklog.report.narrative.comparisons import describe_leading_change, word_comparisons
@@ -15,29 +11,13 @@ from pcmklog.report.narrative.explanation import list_usual_causes, write_explan
 from pcmklog.report.narrative.failures import list_deciding_settings, list_factors
 from pcmklog.report.narrative.final_state import write_final_state
 from pcmklog.report.narrative.impact import has_unexplained_range, list_consequences, write_impact
-from pcmklog.report.narrative.keys.timeline import add_timeline
-from pcmklog.report.narrative.keys.types import Postmortem, Waterfall
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import began_with_failback, list_outage_lines
 from pcmklog.report.narrative.risks import list_incident_risks
 from pcmklog.report.narrative.title import write_title
 from pcmklog.report.narrative.totals import summarize_downtime
-from pcmklog.report.narrative.types import WORDING, Narrative
-
-logger = logging.getLogger(__name__)
-
-
-def add_narratives(postmortem: Postmortem, cases: Mapping[str, IncidentContext]) -> None:
-    """Add the narrative of each incident.  `cases` are the incidents by their IDs."""
-    for incident in (*postmortem["incidents"], *postmortem["other_incidents"]):
-        case = cases[incident["id"]]
-        with contain_errors(case.store, WORDING), case.report.bind_day():
-            incident["narrative"] = write_narrative(case, incident["waterfall"])
-            add_timeline(incident)
-        for violation in case.violations:
-            if violation["is_left_out"]:
-                message = "A sentence about incident %s was left out, because it failed the check that %s."
-                logger.warning(message, incident["id"], violation["law"])
+from pcmklog.report.narrative.types import Narrative
+from pcmklog.report.sequences.types import Waterfall
 
 
 def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -> Narrative:

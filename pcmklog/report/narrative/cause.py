@@ -9,12 +9,11 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.causes.grades import ACTS, is_symptom
-from pcmklog.incidents.causes.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.claims.grades import ACTS, is_symptom
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
-from pcmklog.incidents.wording.conclusions import describe_mechanism
-from pcmklog.incidents.wording.impact import get_time_of_effect
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.claims import (
@@ -25,6 +24,8 @@ from pcmklog.report.narrative.claims import (
     word_entry,
     word_mechanism,
 )
+from pcmklog.report.narrative.clauses.causes import name_cause
+from pcmklog.report.narrative.clauses.conclusions import describe_mechanism
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.course import describe_failback, describe_failed_retry, describe_return
 from pcmklog.report.narrative.failures import (

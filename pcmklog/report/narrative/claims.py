@@ -3,15 +3,15 @@
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import Wording, expand_entry, fill_phrase, get_entry
-from pcmklog.incidents.causes.grades import ACTS
-from pcmklog.incidents.causes.main_cause import name_cause
+from pcmklog.incidents.catalogue import Wording, expand_entry, fill_phrase, get_entry
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.wording.claims import describe_claim
-from pcmklog.incidents.wording.conclusions import collect_values, describe_mechanism
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.model import Evidence
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.clauses.causes import name_cause
+from pcmklog.report.narrative.clauses.claims import describe_claim
+from pcmklog.report.narrative.clauses.conclusions import collect_values, describe_mechanism
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import (
     CODE,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.impact.stops import Stops
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative import interruptions
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.final_state import is_restored, write_final_state

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from pcmklog.incidents.comparisons.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
-from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.report.narrative.claims import word_act, word_unit
+from pcmklog.report.narrative.clauses.leads import describe_subject
 from pcmklog.report.narrative.prose import (
     add_citation,
     cite,

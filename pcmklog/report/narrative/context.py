@@ -6,18 +6,18 @@ from math import inf
 
 from pcmklog.common.windows import ORDER_STEP_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.causes.grades import is_symptom, reports_reason
 from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.grades import is_symptom, reports_reason
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.findings.effects import NOT_DONE, find_failed_refencings, get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import cite_finding
 from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.incidents.grouping.shown_events import ShownEvents, list_shown_events
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.wording.impact import NOT_DONE, find_failed_refencings, get_time_of_effect
-from pcmklog.incidents.wording.outages import carries
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste, is_short_copy
 from pcmklog.model import Evidence, Finding
+from pcmklog.report.narrative.clauses.outages import carries
 from pcmklog.report.narrative.types import Violation
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import list_ancestors, load_graph, says_why

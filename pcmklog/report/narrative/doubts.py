@@ -5,11 +5,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.wording.claims import describe_claim
-from pcmklog.incidents.wording.conclusions import describe_grounds
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import word_claim, word_link, word_unit
+from pcmklog.report.narrative.clauses.claims import describe_claim
+from pcmklog.report.narrative.clauses.conclusions import describe_grounds
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Statement, list_quotations, settle
 from pcmklog.report.narrative.prose import (

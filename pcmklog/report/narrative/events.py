@@ -6,8 +6,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import CitedEvent, is_inferred

@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import LAST_MOMENTS_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.grades import ACTS
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import cite_finding, is_inferred
 from pcmklog.ingest.files.excerpts import has_own_time
@@ -16,8 +16,8 @@ from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
-from pcmklog.report.narrative.keys.types import Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.narrative.types import Prose
+from pcmklog.report.sequences.types import Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import format_iso

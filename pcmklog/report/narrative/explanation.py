@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.causes.grades import is_symptom
 from pcmklog.incidents.causes.ruled_out import list_kernel_sources
 from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import list_causes
 from pcmklog.report.narrative.claims import word_claim, word_explanation

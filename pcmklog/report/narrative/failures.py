@@ -5,16 +5,16 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.causes.first_failure import is_restated
-from pcmklog.incidents.causes.lessons import find_lesson
+from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.findings.lessons import find_lesson
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import is_inferred
-from pcmklog.incidents.wording.conclusions import select_reactions
-from pcmklog.incidents.wording.decisions import describe_decision
 from pcmklog.model import GRAVE, SAYS_WHY, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import list_names, word_claim
+from pcmklog.report.narrative.clauses.conclusions import select_reactions
+from pcmklog.report.narrative.clauses.decisions import describe_decision
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Statement, WasFenced, holds, list_quotations, settle
 from pcmklog.report.narrative.outages import SECOND_COPY

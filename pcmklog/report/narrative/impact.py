@@ -14,10 +14,10 @@ from pcmklog.incidents.claims.observed import (
     ServiceDown,
 )
 from pcmklog.incidents.impact.leftovers import lacks_services
-from pcmklog.incidents.wording.claims import describe_claim
-from pcmklog.incidents.wording.outages import group_alike
-from pcmklog.report.data.waits import describe_main_wait
 from pcmklog.report.narrative import findings, unnoticed_errors
+from pcmklog.report.narrative.clauses.claims import describe_claim
+from pcmklog.report.narrative.clauses.outages import group_alike
+from pcmklog.report.narrative.clauses.waits import describe_main_wait
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.interruptions import describe_fencings
 from pcmklog.report.narrative.laws import Assertion, NodeCameBack, OutageHasRows, ServiceCameBack, Statement, settle

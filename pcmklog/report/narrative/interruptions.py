@@ -3,10 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.grouping.period import find_places, is_fault
-from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
 from pcmklog.report.narrative.prose import be, compose, list_prose, say
-from pcmklog.report.narrative.types import Prose
+from pcmklog.report.narrative.types import ALL_CLEAR, Prose
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.words import clock, times
 

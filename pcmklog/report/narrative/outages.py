@@ -9,12 +9,12 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
 from pcmklog.incidents.findings.roles import load_finding_roles
-from pcmklog.incidents.wording.outages import carries, group_alike
+from pcmklog.incidents.impact.stops import Stops
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act
+from pcmklog.report.narrative.clauses.outages import carries, group_alike
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import name_services, spell_begin
 from pcmklog.report.narrative.lengths import (

@@ -9,10 +9,9 @@ from itertools import pairwise
 from typing import cast
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.wording.claims import capitalize_clause
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.types import Place, Prose, Span
-from pcmklog.words import NOBODY, PLACEHOLDER, full_stop, natural
+from pcmklog.words import NOBODY, PLACEHOLDER, capitalize_clause, full_stop, natural
 
 CODE = compile_lazily(r"(\b[Nn]ode )?`([^`]+)`")
 MAX_NAMES = 4  # in one list; further ones are counted

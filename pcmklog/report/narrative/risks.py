@@ -3,9 +3,9 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.causes.catalogue import get_entry
-from pcmklog.incidents.causes.grades import ACTS
+from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.claims import AnyClaim, concluded
+from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import Found, NodeEndState
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.impact.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes

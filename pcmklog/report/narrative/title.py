@@ -7,14 +7,14 @@ from typing import NamedTuple
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.causes.first_failure import is_restated
-from pcmklog.incidents.causes.grades import is_symptom
-from pcmklog.incidents.causes.headline import explains_headline, has_stayed_out, is_fault_in_move
-from pcmklog.incidents.causes.main_cause import has_several_harms, name_main_cause
+from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates, ServiceDown
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
-from pcmklog.incidents.wording.impact import get_time_of_effect
+from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing
@@ -23,6 +23,7 @@ from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition, name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
+from pcmklog.report.narrative.main_cause import name_main_cause
 from pcmklog.report.narrative.outages import list_failures
 from pcmklog.report.narrative.prose import be, capitalize, compose, make_clause, shorten_reason, spell, unmarked
 from pcmklog.report.narrative.types import WORDING, Prose, Span

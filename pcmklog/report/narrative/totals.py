@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.impact.stops import Stops
 from pcmklog.report.data.downtime import (
     Occasion,
     ServiceOutage,
@@ -11,7 +12,6 @@ from pcmklog.report.data.downtime import (
     list_incident_outages,
     list_other_outages,
 )
-from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import spell_outage, spell_total
 from pcmklog.report.narrative.outages import describe_orderly

@@ -9,6 +9,7 @@ STATE_HEADING = "State at the end of the logs"
 
 Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]
 SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
+ALL_CLEAR = "The cluster recorded no failure"  # logs cannot prove that nothing failed
 
 
 class Span(TypedDict):

@@ -4,12 +4,11 @@ The cluster saw only the restart, so the usual sentences would give the restart 
 """
 
 from pcmklog.model import Finding
-from pcmklog.report.data.result import ALL_CLEAR
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import spell_outage
 from pcmklog.report.narrative.prose import add_citation, command, compose, drop_repeats, join_sentences, say
-from pcmklog.report.narrative.types import Prose
+from pcmklog.report.narrative.types import ALL_CLEAR, Prose
 from pcmklog.state.planned import list_fault_times
 from pcmklog.state.resources.restarts import FATAL_ERROR, UNTRACKED, list_manual_restarts
 from pcmklog.words import NOBODY, clock

@@ -4,7 +4,8 @@ import re
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report import wording
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 
 ANCHOR = compile_lazily(r"\[(?P<code>[A-Z]+\d+)(?: on (?P<node>[^\s\]]+))?(?: at (?P<at>\d{4}-[\d:T-]{14}Z))?\]")
 NUMBER = compile_lazily(r"(?i)(?:(?:incident|finding) )?([fi]\d+)\b|incident (\d+)\b")

@@ -10,10 +10,10 @@ model_notes.py    what differs for a language model
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pcmklog.report.code_blocks import extract_opening
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.keys.scope import describe_open_errors
-from pcmklog.report.narrative.keys.types import Incident, Postmortem, list_entries
+from pcmklog.report.blocks.code_blocks import extract_opening
+from pcmklog.report.data.postmortem.scope import describe_open_errors
+from pcmklog.report.data.postmortem.types import Incident, Postmortem, list_entries
+from pcmklog.report.data.types import Report
 from pcmklog.report.notes import model_notes, note_case
 from pcmklog.report.notes.anchors import is_foreign_reference
 from pcmklog.report.notes.note_incident import conclude_incident, withdraw_cause

@@ -16,10 +16,10 @@ from pcmklog.report.blocks.model import (
     plain,
     read_text,
 )
+from pcmklog.report.blocks.quotations import format_message
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.types import MAX_WHOLE_MESSAGE, Entry, Incident, NotedParts
 from pcmklog.report.narrative import headings
-from pcmklog.report.narrative.keys.types import MAX_WHOLE_MESSAGE, Entry, Incident, NotedParts
-from pcmklog.report.quotations import format_message
 from pcmklog.words import join_in_order
 
 TextPart = Literal["question", "cause", "impact", "state", "risks", "doubts"]

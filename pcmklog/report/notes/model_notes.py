@@ -2,9 +2,8 @@
 
 from collections.abc import Sequence
 
-from pcmklog.report.code_blocks import fence_code, join_texts, omit_code, split_code
-from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
-from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, Postmortem, make_entry
+from pcmklog.report.blocks.code_blocks import fence_code, join_texts, omit_code, split_code
+from pcmklog.report.data.postmortem.types import NOTES, Entry, Incident, Postmortem, list_plan_steps, make_entry
 from pcmklog.report.notes.note_steps import list_noted_steps
 from pcmklog.report.notes.note_types import TEXT_PARTS, Conclusion
 from pcmklog.report.wording import describe_open_question, flatten_text

@@ -2,8 +2,9 @@
 
 from copy import deepcopy
 
-from pcmklog.report.facts import Report, format_cluster_name
-from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement, has_disputing_part
+from pcmklog.report.data.postmortem.types import Incident, NotedParts, Postmortem, Statement, has_disputing_part
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import format_cluster_name
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_incident import withdraw_steps
 from pcmklog.report.notes.note_types import Conclusion

@@ -4,9 +4,9 @@ from collections.abc import Collection, Sequence
 from copy import deepcopy
 from typing import Final
 
+from pcmklog.report.blocks.code_blocks import join_texts
 from pcmklog.report.chart.inferences import drop_inferences
-from pcmklog.report.code_blocks import join_texts
-from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, NotedParts, make_entry
+from pcmklog.report.data.postmortem.types import NOTES, Entry, Incident, NotedParts, make_entry
 from pcmklog.report.narrative.types import NOT_ESTABLISHED
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_steps import replace_steps

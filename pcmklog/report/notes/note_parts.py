@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from itertools import filterfalse
 
 from pcmklog.report import facts, wording
-from pcmklog.report.code_blocks import extract_opening, join_texts, omit_code
-from pcmklog.report.narrative.keys.types import MAX_WHOLE_MESSAGE, NOTES, Entry, NotedParts, Statement, make_entry
+from pcmklog.report.blocks.code_blocks import extract_opening, join_texts, omit_code
+from pcmklog.report.blocks.quotations import format_message
+from pcmklog.report.data.postmortem.types import MAX_WHOLE_MESSAGE, NOTES, Entry, NotedParts, Statement, make_entry
 from pcmklog.report.notes.note_phrases import is_removal
 from pcmklog.report.notes.note_types import STEP_PARTS, TEXT_PARTS, CheckedCitation, Conclusion, NotedEvent
-from pcmklog.report.quotations import format_message
 from pcmklog.words import full_stop, list_first
 
 

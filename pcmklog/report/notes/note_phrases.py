@@ -4,7 +4,7 @@ import re
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.report.code_blocks import LIST_MARKER
+from pcmklog.report.blocks.code_blocks import LIST_MARKER
 
 WORDS = packaged.table(__package__, "note_phrases.toml")
 NAMED_NOTES, UNNAMED_NOTES = "the notes of {}", "the case notes"

@@ -2,9 +2,8 @@
 
 from collections.abc import Collection
 
+from pcmklog.report.data.postmortem.types import NOTES, Incident, NotedParts, Postmortem, list_plan_steps
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
-from pcmklog.report.narrative.keys.types import NOTES, Incident, NotedParts, Postmortem
 from pcmklog.report.notes.note_types import STEP_PARTS
 
 

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts
+from pcmklog.report.data.postmortem.timeline import list_marked
+from pcmklog.report.data.postmortem.types import NOTES, Incident, TimelineEntry
 from pcmklog.report.narrative.entries import spell_prose
-from pcmklog.report.narrative.keys.timeline import list_marked
-from pcmklog.report.narrative.keys.types import NOTES, Incident, TimelineEntry
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.notes.note_types import Conclusion
 from pcmklog.report.notes.timeline_edits import list_own_events, locate_event

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from copy import deepcopy
 
 from pcmklog.report import facts
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.notes.apply import lead_with_notes
 from pcmklog.report.notes.note_types import Conclusion
 

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.quotations import format_message, strip_message_prefix
 from pcmklog.report.chart.types import Bar, Row
-from pcmklog.report.narrative.keys.types import Incident
+from pcmklog.report.data.postmortem.types import Incident
 from pcmklog.report.narrative.types import EventLine, Prose, Span
 from pcmklog.report.notes.timeline_edits import list_own_events
-from pcmklog.report.quotations import format_message, strip_message_prefix
 
 MAX_WORDS = 8  # of a phrase, because another passage may shorten a long command or quotation
 SAME_MOMENT_MS = 1000

@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Sequence
 
 from pcmklog.report import facts
+from pcmklog.report.data.postmortem.types import Incident
 from pcmklog.report.narrative.entries import list_own_places
-from pcmklog.report.narrative.keys.types import Incident
 from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.report.notes.note_types import CheckedCitation, Conclusion
 

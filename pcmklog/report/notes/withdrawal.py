@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Text, spell_plainly
-from pcmklog.report.narrative.keys.types import Postmortem
+from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.notes.restatements import EntryTraces, is_edited, trace_entry
 from pcmklog.report.notes.timeline_edits import list_own_events
 

@@ -12,7 +12,7 @@ from pcmklog.report.chart.layout.labels import SOLIDS, measure_names
 from pcmklog.report.chart.layout.model import ChartPlan, PlacedBar, PlacedRow
 from pcmklog.report.chart.layout.plan import flatten_pieces, plan_chart
 from pcmklog.report.chart.types import Bar, Chart, Lane, Row
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.picture.chart import MARGIN, MAX_NAMES, build_chart_scene
 from pcmklog.report.picture.findings import FindingMark, list_finding_marks
 from pcmklog.report.picture.palette import COLOURS

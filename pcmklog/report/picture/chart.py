@@ -26,9 +26,10 @@ from pcmklog.report.chart.layout.model import (
 )
 from pcmklog.report.chart.layout.plan import flatten_pieces, plan_chart
 from pcmklog.report.chart.layout.tooltips import describe_bar, describe_mark
-from pcmklog.report.facts import Report, list_internal_errors
-from pcmklog.report.narrative.parts.account import Account, list_accounts
-from pcmklog.report.narrative.parts.customer_steps import adapt_report
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import list_internal_errors
+from pcmklog.report.parts.account import Account, list_accounts
+from pcmklog.report.parts.customer_steps import adapt_report
 from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
 from pcmklog.report.picture.palette import COLOURS, mix
 from pcmklog.report.picture.shapes import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun

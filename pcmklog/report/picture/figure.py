@@ -7,7 +7,7 @@ from typing import Any
 import plotly.graph_objects as go
 
 from pcmklog.report import use_report_zone
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.picture.palette import paint
 from pcmklog.report.picture.plot_data import PlotBar, PlotData, build_plot_data, limit_findings
 from pcmklog.report.picture.styles import BARS, SEVERITY, TICKS

@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.model import GRAVE
-from pcmklog.report import facts, order, wording
-from pcmklog.report.facts import Report
+from pcmklog.report import facts, wording
+from pcmklog.report.data import finding_order as order
+from pcmklog.report.data.types import Report
 
 MAX_TEXT = 600  # characters of a title or a log line in a tooltip
 FOCUS_MARGIN, MIN_FOCUS_MARGIN_MS = 0.15, 20_000

@@ -13,7 +13,7 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.plan import flatten_pieces, read_time
 from pcmklog.report.chart.types import Bar, Chart, Row
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.picture.findings import MAX_TEXT, FindingMark, find_focus_range, list_finding_marks
 from pcmklog.report.picture.styles import FAMILIES, LOOKS, choose_look

@@ -9,7 +9,7 @@ from itertools import pairwise
 
 from PIL import Image, ImageDraw
 
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.picture.fonts import find_missing_characters, split_by_font
 from pcmklog.report.picture.shapes import HATCH_COLOUR, HATCH_WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel
 from pcmklog.report.picture.svg import build_main_scene

@@ -5,7 +5,7 @@ from html import escape
 
 from pcmklog.report import use_report_zone, wording
 from pcmklog.report.chart.layout.measure import CODE_SCALE
-from pcmklog.report.facts import Report
+from pcmklog.report.data.types import Report
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.chart import build_incident_scene, find_charted_incident
 from pcmklog.report.picture.shapes import HATCH_COLOUR, HATCH_WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Any
 from pcmklog.model import Evidence
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
 from pcmklog.report.privacy.secrets.configured import is_secret_path
-from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans
+from pcmklog.report.privacy.secrets.masking import Masker, hide_spans
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

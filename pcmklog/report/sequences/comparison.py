@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.sequences.timing import (
     TimedSequence,
     add_faults,
@@ -18,6 +18,7 @@ from pcmklog.report.sequences.timing import (
     has_whole_second,
     list_broken_orders,
 )
+from pcmklog.report.sequences.types import BrokenOrder, Waterfall
 
 LATE_SLACK_S = 5.0
 """A step that was done longer than this before a wait ended is not what was waited for."""

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from pcmklog.report import facts
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
 from pcmklog.report.sequences.comparison import compare_sequences
 from pcmklog.report.sequences.timing import TimedSequence
 

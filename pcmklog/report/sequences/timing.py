@@ -6,8 +6,9 @@ from typing import Any, NamedTuple
 
 from pcmklog.common.windows import CLOCK_NOISE_S, MINUTE_S, ROUNDING_S
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault
+from pcmklog.report.data.types import Report
+from pcmklog.report.facts import Row
+from pcmklog.report.sequences.types import BrokenOrder, StepFault
 from pcmklog.state.sequences.model import StepModel, load_stack_model
 from pcmklog.words import format_node
 

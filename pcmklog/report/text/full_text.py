@@ -1,7 +1,7 @@
 """Render the complete text report for a terminal."""
 
+from pcmklog.report.data.types import Report
 from pcmklog.report.document.full_text import build_full_text
-from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 from pcmklog.report.text.summary import WIDTH
 

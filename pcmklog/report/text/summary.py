@@ -1,7 +1,7 @@
 """Render the summary for a terminal."""
 
+from pcmklog.report.data.types import Report
 from pcmklog.report.document import summary
-from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 
 WIDTH = 80

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 
 class CauseEntry(NamedTuple):
-    """A cause, or a step of advice.  `incidents/causes/catalogue/` and its tables describe the keys."""
+    """A cause, or a step of advice.  `incidents/catalogue/` and its tables describe the keys."""
 
     # The wording.
     text: str = ""

@@ -1,6 +1,6 @@
 """A line has one role, and a rare error of the failed program stands out."""
 
-from pcmklog.incidents.causes.assessment import order_claims
+from pcmklog.incidents.causes.grading.assessment import order_claims
 from pcmklog.incidents.causes.suspects.leads import has_own_error
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded

@@ -5,11 +5,11 @@ import re
 from types import SimpleNamespace
 
 from pcmklog.cli.fleet.causes import list_cause_kinds
-from pcmklog.incidents.causes.catalogue import get_entry, load_derived
+from pcmklog.incidents.catalogue import get_entry, load_derived
 from pcmklog.incidents.causes.suspects.owners.devices import Rejected
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude, goes_deeper
-from pcmklog.incidents.wording.conclusions import describe_conclusion, name_concluded
+from pcmklog.report.narrative.clauses.conclusions import describe_conclusion, name_concluded
 from pcmklog.state.divergence.readings import DivergenceWords
 from pcmklog.words import NOBODY, PLACEHOLDER, told_on
 from tests.support.paths import ROOT

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.causes.assessment import Chains
+from pcmklog.incidents.causes.grading.assessment import Chains
 from pcmklog.incidents.causes.moves import statements
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.causes.harms import describe_lost_connection
+from pcmklog.incidents.causes.judging.harms import describe_lost_connection
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Success
 from tests.incidents.diagnosis.trials import LOST_LINK, judge, run

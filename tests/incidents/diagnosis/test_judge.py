@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from pcmklog.incidents.causes.assessment import grade_claims
-from pcmklog.incidents.causes.catalogue import Remedy, list_patterned, load_catalogue
+from pcmklog.incidents.catalogue import Remedy, list_patterned, load_catalogue
 from pcmklog.incidents.causes.chain import MOVES
-from pcmklog.incidents.causes.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
+from pcmklog.incidents.causes.grading.assessment import grade_claims
+from pcmklog.incidents.causes.judging.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import HostRecorded, ProgramLogged
 from pcmklog.rules.advice.render import REFERENCE, parse_reference

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.causes.reach import find_hit
+from pcmklog.incidents.causes.judging.reach import find_hit
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Success
 from tests.incidents.diagnosis.trials import fail, judge, run, set_value

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.incidents.causes import catalogue
-from pcmklog.incidents.causes.catalogue import load_catalogue, make_remedy
+from pcmklog.incidents import catalogue
+from pcmklog.incidents.catalogue import load_catalogue, make_remedy
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps

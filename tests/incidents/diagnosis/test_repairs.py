@@ -5,7 +5,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.incidents.causes.judge import judge_changes
+from pcmklog.incidents.causes.judging.judge import judge_changes
 from pcmklog.incidents.failures.harm import Success
 from pcmklog.state.history import repairs
 from tests.incidents.diagnosis.scenes import form_ring, operate, ran, start_corosync, tell, write_corosync_conf

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.causes.catalogue import load_catalogue
+from pcmklog.incidents.catalogue import load_catalogue
 from pcmklog.state.releases.gates import load_gates
 from pcmklog.words import ranges
 from tests.support.documents import fold

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.causes.judge import judge_changes
+from pcmklog.incidents.causes.judging.judge import judge_changes
 from pcmklog.incidents.failures.footprints import Need, list_error_needs
 from pcmklog.incidents.failures.harm import Endpoint, Harm, Success
 from pcmklog.model import Line

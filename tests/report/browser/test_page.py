@@ -9,11 +9,11 @@ from markupsafe import escape
 
 from pcmklog import report as reports
 from pcmklog.analyze import analyze
-from pcmklog.report import order
+from pcmklog.report.data import finding_order as order
+from pcmklog.report.data.postmortem.build import suggest_reading
 from pcmklog.report.html import page as html
 from pcmklog.report.html import repeats, settings
 from pcmklog.report.markdown import ticket as markdown
-from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.sequences import process_tree
 from tests.support.page import driven
 from tests.support.paths import ROOT

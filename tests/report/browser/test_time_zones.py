@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.quotations import NODE_TIME_REMARK
+from pcmklog.report.blocks.quotations import NODE_TIME_REMARK
 from tests.support.logs import bundle
 from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sample
 from tests.support.paths import SAMPLES

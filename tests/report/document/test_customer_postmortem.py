@@ -7,9 +7,9 @@ import pytest
 from pcmklog.report import render
 from pcmklog.report.blocks.model import Document, plain
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.data.postmortem.types import make_entry
 from pcmklog.report.markdown.document import render_document
-from pcmklog.report.narrative.keys.types import make_entry
-from pcmklog.report.narrative.parts.customer_steps import adapt_report, adapt_steps, list_guides
+from pcmklog.report.parts.customer_steps import adapt_report, adapt_steps, list_guides
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import SOURCES
 from tests.support.documents import fold

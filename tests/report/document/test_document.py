@@ -12,8 +12,8 @@ from pcmklog.report.blocks.names import mark_names
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.markdown import document as markdown
-from pcmklog.report.narrative.parts.environment import describe_corrections
 from pcmklog.report.narrative.prose import compose, quote, say
+from pcmklog.report.parts.environment import describe_corrections
 from pcmklog.report.text import document as terminal
 from pcmklog.report.text import full_text
 from pcmklog.words import COMMAND

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.quotations import describe_command_zone, format_message
+from pcmklog.report.blocks.quotations import describe_command_zone, format_message
 from tests.support.documents import cut_section, fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import render_details, sample_report

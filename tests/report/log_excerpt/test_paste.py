@@ -4,8 +4,8 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
+from pcmklog.report.blocks.quotations import format_message
 from pcmklog.report.markdown.ticket import LONGEST
-from pcmklog.report.quotations import format_message
 from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly
 

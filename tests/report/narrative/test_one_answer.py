@@ -9,13 +9,13 @@ from pcmklog import pipeline
 from pcmklog.analyze import analyze
 from pcmklog.cli.fleet.causes import build_tables_and_report
 from pcmklog.cli.watch.analysis import describe_incident
-from pcmklog.incidents.wording.verdict import write_verdict
 from pcmklog.report import facts, render, use_report_zone
-from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
-from pcmklog.report.data.verdict import complete_verdict
+from pcmklog.report.data.postmortem.overview import build_overview
+from pcmklog.report.data.result import TOO_FEW_LINES, WITHOUT_LOGS, decide_result
+from pcmklog.report.data.verdict import complete_verdict, write_verdict
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.overview import build_overview
 from pcmklog.report.narrative.plain import PlainNarrative
+from pcmklog.report.narrative.types import ALL_CLEAR
 from tests.support.documents import fold, read_narrative
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, sample_report

@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.report import render
+from pcmklog.report.data.postmortem.build import suggest_reading
 from pcmklog.report.facts import format_releases
-from pcmklog.report.narrative.keys.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES

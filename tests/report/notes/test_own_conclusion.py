@@ -10,8 +10,8 @@ from pcmklog.cli.commands.analyze import print_warnings
 from pcmklog.model import AdviceStep
 from pcmklog.report import render
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.narrative.parts.account import list_accounts
-from pcmklog.report.narrative.parts.environment import describe_software
+from pcmklog.report.parts.account import list_accounts
+from pcmklog.report.parts.environment import describe_software
 from pcmklog.report.privacy.secrets.masking import masked
 from pcmklog.rules.advice.plan import Action, Stage
 from tests.support.logs import bundle, text

@@ -10,8 +10,8 @@ from pcmklog.report import render
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import format_location
-from pcmklog.report.narrative.parts.account import list_accounts
 from pcmklog.report.notes.timeline_edits import list_event_keys
+from pcmklog.report.parts.account import list_accounts
 from tests.support.page import LATE_DATABASE
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once

@@ -8,7 +8,7 @@ from itertools import groupby
 import pytest
 
 from pcmklog.model import Goal
-from pcmklog.report.narrative.keys.incident import write_plan
+from pcmklog.report.data.postmortem.incident import write_plan
 from pcmklog.report.text.full_text import render
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
 from pcmklog.rules.advice.final_state import FinalState

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.incidents.causes.catalogue import get_entry
+from pcmklog.incidents.catalogue import get_entry
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_advice, render_steps

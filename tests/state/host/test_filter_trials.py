@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.incidents.causes.filtering import find_cuts
-from pcmklog.incidents.causes.reach import Strength
+from pcmklog.incidents.causes.judging.filtering import find_cuts
+from pcmklog.incidents.causes.judging.reach import Strength
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Endpoint, Harm
 from pcmklog.model import Line

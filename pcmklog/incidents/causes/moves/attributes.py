@@ -6,8 +6,8 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.questions import Link
 from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import conclude
@@ -17,6 +17,7 @@ from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.setters import is_maintained
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.config.changes import WORD
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import Blockage

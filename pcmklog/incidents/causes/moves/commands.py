@@ -10,8 +10,8 @@ from itertools import chain
 from math import inf
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, RECENT_ACTIVITY_S, ROUNDING_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.citations import cite_activity, cite_change, read_typed_commands
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.questions import Case, Link, WhoRanUnit, WhoSet, WhoStopped, WhyFound
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
@@ -26,7 +26,7 @@ from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_next_change, find_origin, narrow_change
 from pcmklog.state.history.change import is_on
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.actions.activities import Activity, read_activities, read_effects
+from pcmklog.state.host.actions.activities import Activity, read_activities, read_effects, read_typed_commands
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind

@@ -3,14 +3,14 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pcmklog.incidents.causes.assessment import CHANGES
-from pcmklog.incidents.causes.catalogue import Remedy
-from pcmklog.incidents.causes.grades import ACTS, gives_reason, is_root_cause, is_symptom
+from pcmklog.incidents.catalogue import Remedy
+from pcmklog.incidents.causes.grading.assessment import CHANGES
 from pcmklog.incidents.causes.questions import Case, Link
 from pcmklog.incidents.causes.undo.missing import find_missing_name, mention_similar_name, offer_supply, refers_to
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import UnitOutOfOrder, conclude
+from pcmklog.incidents.claims.grades import ACTS, gives_reason, is_root_cause, is_symptom
 from pcmklog.incidents.failures.fatal_errors import is_troubled
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.impact.stuck_nodes import is_given_up

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.configuration import ANYWHERE, has_configuration, locate_configuration
 from pcmklog.incidents.causes.questions import Case, Link, WhyFailed
 from pcmklog.incidents.claims.base import cite

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.questions import Link
 from pcmklog.incidents.claims import AnyClaim

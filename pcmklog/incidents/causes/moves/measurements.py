@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
-from pcmklog.incidents.causes.meaning_steps import describe_value, fill_cause, write_step
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue.meaning_steps import describe_value, fill_cause, write_step
 from pcmklog.incidents.causes.questions import Link, WhoSet
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded

@@ -7,8 +7,11 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.harms import DEFAULT_OPERATION_TIMEOUT_S, describe_lost_connection
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.judging.harms import (
+    DEFAULT_OPERATION_TIMEOUT_S,
+    describe_lost_connection,
+)
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
 from pcmklog.incidents.causes.moves.measurements import explain_complaint, explain_measurement
 from pcmklog.incidents.causes.questions import Case, Link, Question, WhoSet, WhyFound, WhyValue

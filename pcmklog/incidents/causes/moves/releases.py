@@ -14,11 +14,11 @@ from typing import Any, NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.incidents.causes.moves import gates
 from pcmklog.incidents.causes.moves.gates import ABOUT
 from pcmklog.incidents.causes.questions import Case, Link, WhyFound
-from pcmklog.incidents.causes.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, ReleasesDiffer, UsualReason, conclude

@@ -5,11 +5,11 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import Remedy
-from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
+from pcmklog.incidents.catalogue import Remedy
+from pcmklog.incidents.causes.citations import cite_activity
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
+from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import Case, Link, Question, WhyFound, WhyNoTakeover, WhyPlanned, WhyValue
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
-from pcmklog.incidents.causes.stated import list_stated
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.model import Finding
@@ -22,6 +22,7 @@ from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import TAKEOVER_FAILURE_S, list_failures
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases

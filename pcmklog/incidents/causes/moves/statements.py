@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S, SAME_RESULT_S
-from pcmklog.incidents.causes import grades
-from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy, name_subject
+from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy, name_subject
 from pcmklog.incidents.causes.configuration import (
     ANYWHERE,
     has_configuration,
@@ -17,8 +16,9 @@ from pcmklog.incidents.causes.configuration import (
     locate_setting,
     select_search_word,
 )
-from pcmklog.incidents.causes.lessons import find_reason_lesson
+from pcmklog.incidents.causes.judging.reach import is_in_any
 from pcmklog.incidents.causes.moves.fencing.sides import find_request
+from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import (
     Case,
     Link,
@@ -29,11 +29,10 @@ from pcmklog.incidents.causes.questions import (
     WhyNotJoined,
     WhyPlanned,
 )
-from pcmklog.incidents.causes.reach import is_in_any
 from pcmklog.incidents.causes.ruled_out import lacks_logs
-from pcmklog.incidents.causes.stated import list_stated
 from pcmklog.incidents.causes.suspects.owners.parameters import select_parameter
 from pcmklog.incidents.causes.undo.missing import find_missing_name, mention_similar_name
+from pcmklog.incidents.claims import grades
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.failures.agent_lines import find_agent_name, is_of_agent, read_meaning
@@ -50,6 +49,7 @@ from pcmklog.incidents.failures.reasons import (
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.incidents.failures.tied_lines import is_fatal
+from pcmklog.incidents.findings.lessons import find_reason_lesson
 from pcmklog.incidents.impact.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -10,7 +10,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, LEAD_UP_S, LEFT_DOWN_S
-from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.moves.attributes import (
     cite_assignment,

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import COMMAND_EFFECT_S, JOIN_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.citations import cite_activity, cite_change, read_typed_commands
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
 from pcmklog.incidents.causes.questions import Case, Link, WhyPlanned
 from pcmklog.incidents.claims import AnyClaim
@@ -28,6 +28,7 @@ from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.attributes.history import get_time, has_fallen, read_history
 from pcmklog.state.config.changes import WORD, read_changes
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.logs.lines import read_lines

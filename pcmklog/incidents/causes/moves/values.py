@@ -5,13 +5,13 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.harms import describe_lost_connection
+from pcmklog.incidents.causes.judging.harms import describe_lost_connection
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
 from pcmklog.incidents.causes.moves.statements import advise_on_line, find_lines
 from pcmklog.incidents.causes.questions import Case, Link, WhyFailed, WhyValue
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
 from pcmklog.incidents.causes.suspects.agent_lines import list_stated_causes
 from pcmklog.incidents.causes.suspects.changes import blame_changes, explain_harm
 from pcmklog.incidents.claims.base import cite

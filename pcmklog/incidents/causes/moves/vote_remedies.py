@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs

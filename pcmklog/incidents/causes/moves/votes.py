@@ -5,7 +5,7 @@ from collections.abc import Set as AbstractSet
 from math import inf
 
 from pcmklog.common.windows import COMMAND_EFFECT_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.incidents.causes.questions import Case, Link, WhoStopped, WhyNoTakeover

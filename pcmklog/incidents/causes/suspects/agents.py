@@ -6,10 +6,10 @@ from itertools import pairwise
 from math import inf
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.failures.footprints import find_agent_file

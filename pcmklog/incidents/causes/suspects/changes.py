@@ -7,18 +7,18 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
+from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.grades import is_symptom
-from pcmklog.incidents.causes.harms import describe_link_loss, list_harms
-from pcmklog.incidents.causes.judge import NEAR_S, Verdict, judge_changes
+from pcmklog.incidents.causes.judging.harms import describe_link_loss, list_harms
+from pcmklog.incidents.causes.judging.judge import NEAR_S, Verdict, judge_changes
+from pcmklog.incidents.causes.judging.reach import Hit
+from pcmklog.incidents.causes.judging.refutation import is_refuted
 from pcmklog.incidents.causes.questions import Case, Link, WhyFailed
-from pcmklog.incidents.causes.reach import Hit
-from pcmklog.incidents.causes.refutation import is_refuted
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands, ParameterChanged, RuledOut, conclude
+from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
@@ -152,7 +152,7 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
     )
     if (harm.kind, harm.name) != ("link", "Corosync"):
         return state
-    from pcmklog.incidents.causes import clients  # noqa: PLC0415 - seldom needed
+    from pcmklog.incidents.causes.suspects import clients  # noqa: PLC0415 - seldom needed
 
     addresses = clients.list_cut_off_addresses(store, harm, change)
     return replace(state, cut_off=(*addresses,), spares_clients=clients.spares_clients(change))

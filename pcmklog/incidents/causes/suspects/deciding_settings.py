@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
-from pcmklog.incidents.causes.decisions import is_unusual, list_incident_decisions
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.wording.decisions import describe_settings
+from pcmklog.incidents.impact.decisions import is_unusual, list_incident_decisions
+from pcmklog.report.narrative.clauses.decisions import describe_settings
 from pcmklog.state.reactions.matching import load_entries
 from pcmklog.state.reactions.model import Constraint, Setting
 

@@ -6,10 +6,10 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import WhoSet
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.changes import blame_changes
 from pcmklog.incidents.causes.timeouts import Timeout, advise_timeout, find_timeout
 from pcmklog.incidents.claims.base import Support, cite

@@ -3,13 +3,13 @@
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.harms import describe_lone_start
-from pcmklog.incidents.causes.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.harms import describe_lone_start
+from pcmklog.incidents.causes.judging.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.reach import MIN_WORD_CHARS, WORD, Strength
+from pcmklog.incidents.causes.judging.rulings import Suspect
 from pcmklog.incidents.causes.questions import Case, WhyNotJoined
-from pcmklog.incidents.causes.reach import MIN_WORD_CHARS, WORD, Strength
-from pcmklog.incidents.causes.rulings import Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FileDiffers, conclude
 from pcmklog.incidents.failures.line_ties import names_any

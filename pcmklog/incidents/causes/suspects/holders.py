@@ -7,11 +7,11 @@ import re
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.judge import Condition, judge_condition
-from pcmklog.incidents.causes.reach import Strength
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
+from pcmklog.incidents.causes.judging.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.reach import Strength
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.owners.units import is_foreign
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude

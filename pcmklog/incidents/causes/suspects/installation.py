@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.undo.guard import Undo, make_undo
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude

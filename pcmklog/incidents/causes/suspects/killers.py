@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.failures.line_ties import load_vocabulary, names_any

@@ -11,26 +11,26 @@ from functools import cached_property
 from math import inf
 
 from pcmklog.common.windows import OUTPUT_DELAY_S
-from pcmklog.incidents.causes.catalogue import explains, get_entry, list_patterned, make_remedy
+from pcmklog.incidents.catalogue import explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.causes.citations import cite_update
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.grades import is_dated_by_edit, is_meaning_of_line
-from pcmklog.incidents.causes.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.reach import Strength
+from pcmklog.incidents.causes.judging.rulings import Ruling, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.reach import Strength
-from pcmklog.incidents.causes.rulings import Ruling, Suspect
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.grades import is_dated_by_edit, is_meaning_of_line
 from pcmklog.incidents.claims.observed import HostRecorded, Observed, ProgramLogged
 from pcmklog.incidents.comparisons import lead as kinds
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.lead import Lead
-from pcmklog.incidents.comparisons.wording import describe_subject
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.model import Line
 from pcmklog.parsers.user_patterns import compile_pattern
+from pcmklog.report.narrative.clauses.leads import describe_subject
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.rules.engine.cause_entry import CauseEntry

@@ -1,24 +1,26 @@
 """Blame the deviation from a procedure, where the first fault of an incident is what that deviation leads to."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from operator import attrgetter
 
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import Remedy, Wording, get_entry
+from pcmklog.incidents.catalogue import Remedy, Wording, get_entry, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
-from pcmklog.incidents.causes.grades import is_dated_by_edit
 from pcmklog.incidents.causes.moves.vote_remedies import advise_listed_node
 from pcmklog.incidents.causes.questions import Case, Link
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
+from pcmklog.incidents.claims.grades import is_dated_by_edit
 from pcmklog.incidents.claims.observed import HostRecorded
-from pcmklog.incidents.wording.planned_work import advise_on_misstep, describe_misstep, describe_step, name_work
 from pcmklog.model import Finding, Line
+from pcmklog.report.narrative.clauses.planned_work import describe_misstep, describe_step, name_work
 from pcmklog.rules.engine.causes import is_fault
 from pcmklog.state.procedures.model import STEP_REACTION_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
 from pcmklog.store import Store
+from pcmklog.words import fill_placeholders
 
 MISSTEP_WORDINGS: tuple[Wording, ...] = ("fact", "so", "brief")
 DEVIATION_TO_FAILURE_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
@@ -83,3 +85,17 @@ def _cite_step(step: WorkStep | None, role: Role) -> Iterator[AnyClaim]:
         yield cite_activity(step.command, role, "inferred")
     elif step:
         yield HostRecorded(role=role, text=describe_step(step), **cite("inferred", step.proof, step.ts))
+
+
+def advise_on_misstep(misstep: Misstep) -> Remedy:
+    """Return the step that completes the procedure, or takes it back."""
+    targets = {f"target {number}": node for number, node in enumerate(misstep.targets)}
+    about = misstep.values.get("resource") or misstep.values.get("node", "")
+    remedy = make_remedy(misstep.kind, about, {**misstep.values, **targets})
+    lines = remedy.step.splitlines()
+    copies = (
+        fill_placeholders(line, {"target": f"<{name}>"})
+        for line in lines
+        for name in (targets if "<target>" in line else [""])
+    )
+    return replace(remedy, step="\n".join(copies))

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, Question, WhoRanUnit, WhoSet
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude

@@ -6,9 +6,9 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import LEFT_DOWN_S, NOTABLE_WAIT_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import NOTED, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, WhoSet
-from pcmklog.incidents.causes.rulings import NOTED, PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import NoPlace

@@ -5,9 +5,9 @@ from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BASELINE_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.timeouts import (
     TIMEOUT_SHORTFALL_S,
     Timeout,

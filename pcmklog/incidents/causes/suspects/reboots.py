@@ -10,14 +10,14 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S
-from pcmklog.incidents.causes.catalogue import make_remedy
-from pcmklog.incidents.causes.citations import quote_act, read_typed_commands
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.citations import quote_act
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.harms import describe_lone_start
-from pcmklog.incidents.causes.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.harms import describe_lone_start
+from pcmklog.incidents.causes.judging.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.reach import Strength
+from pcmklog.incidents.causes.judging.rulings import NOTED, POSSIBLE, PROVEN, Ruling, Suspect
 from pcmklog.incidents.causes.questions import Case, WhyNotJoined
-from pcmklog.incidents.causes.reach import Strength
-from pcmklog.incidents.causes.rulings import NOTED, POSSIBLE, PROVEN, Ruling, Suspect
 from pcmklog.incidents.causes.suspects.differences import compare_startup
 from pcmklog.incidents.causes.undo.boots import advise_repeat
 from pcmklog.incidents.claims import AnyClaim
@@ -27,6 +27,7 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.config_files import list_nodes, read_files
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.collected.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.commands.runtime_changes import (

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import OPERATION_S, REBOOT_S
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, make_remedy
-from pcmklog.incidents.causes.citations import cite_activity, read_typed_commands
+from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, make_remedy
+from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import Case, WhoSet
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.causes.stated import list_stated
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TookOverUnfenced, conclude
@@ -22,6 +22,7 @@ from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import name_mount
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import Suspect
 from pcmklog.incidents.causes.questions import (
     Case,
     Link,
@@ -14,7 +15,6 @@ from pcmklog.incidents.causes.questions import (
     WhyNotJoined,
     WhyRedundancyFailed,
 )
-from pcmklog.incidents.causes.rulings import Suspect
 from pcmklog.incidents.causes.suspects import (
     agent_lines,
     agents,

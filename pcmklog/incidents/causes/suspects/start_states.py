@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import FileDiffers

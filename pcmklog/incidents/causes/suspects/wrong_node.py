@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, WhoSet
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WrongNodeFenced
 from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes

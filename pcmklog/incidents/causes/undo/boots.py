@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from math import inf
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.citations import quote_act
 from pcmklog.incidents.causes.undo.guard import Undo, make_undo
 from pcmklog.model import Finding

@@ -6,12 +6,12 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import Remedy, get_entry, get_step, make_remedy
+from pcmklog.incidents.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import is_logged_command, quote_act
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.judge import Verdict
+from pcmklog.incidents.causes.judging.judge import Verdict
+from pcmklog.incidents.causes.judging.reach import Hit, Strength, find_hit
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.reach import Hit, Strength, find_hit
 from pcmklog.incidents.causes.undo.edits import advise_commenting, advise_revert, get_command
 from pcmklog.incidents.causes.undo.effects import Damage, advise_undo, name_place
 from pcmklog.incidents.causes.undo.guard import Undo, is_exact, make_undo

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import Remedy, get_step
+from pcmklog.incidents.catalogue import Remedy, get_step
 from pcmklog.incidents.causes.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding

@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import Remedy, get_entry, get_step
+from pcmklog.incidents.catalogue import Remedy, get_entry, get_step
 from pcmklog.incidents.causes.configuration import CONFIGURATION_FILE
 from pcmklog.incidents.causes.undo.edits import CONFIGURATION_SUFFIXES
 from pcmklog.incidents.causes.undo.guard import Undo, make_undo

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
-from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.render import GOAL, REFERENCE, parse_reference

@@ -4,7 +4,7 @@ import posixpath
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import Remedy, get_step
+from pcmklog.incidents.catalogue import Remedy, get_step
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.state.host.collected.similar_names import find_similar_name, list_nodes_with
 from pcmklog.store import Store

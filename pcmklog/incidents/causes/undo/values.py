@@ -2,9 +2,9 @@
 
 from math import ceil
 
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.configuration import locate_configuration
-from pcmklog.incidents.causes.reach import is_in_any
+from pcmklog.incidents.causes.judging.reach import is_in_any
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.cib.values import parse_duration_ms

@@ -10,10 +10,11 @@ from pcmklog.incidents.comparisons.changes.candidates import Candidate, list_can
 from pcmklog.incidents.comparisons.changes.differences import link_differences
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems
-from pcmklog.incidents.comparisons.changes.value import Failed, LastSuccess, Link, LoggedError
+from pcmklog.incidents.comparisons.changes.value import Link, LoggedError
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.failures.footprints import list_mounts
+from pcmklog.incidents.failures.harm import Failed, LastSuccess
 from pcmklog.incidents.failures.successes import FENCING, find_last_success
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.cib.model import Cib

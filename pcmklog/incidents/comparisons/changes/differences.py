@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from pcmklog.incidents.causes.assessment import ReadLine
+from pcmklog.incidents.claims.base import ReadLine
 from pcmklog.incidents.comparisons.changes.ranking import Linker
 from pcmklog.incidents.comparisons.changes.value import Link
 from pcmklog.incidents.comparisons.lead import ContentDiffers, Lead, LinesDiffer, ValuesDiffer

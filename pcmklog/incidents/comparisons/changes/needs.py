@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.comparisons.changes import surroundings
-from pcmklog.incidents.comparisons.changes.value import Failed, Link, LinkKind
+from pcmklog.incidents.comparisons.changes.value import Link, LinkKind
 from pcmklog.incidents.comparisons.focus import Focus
 from pcmklog.incidents.comparisons.lead import Relation, RelationKind
 from pcmklog.incidents.comparisons.objects import (
@@ -27,6 +27,7 @@ from pcmklog.incidents.comparisons.objects import (
     load_words,
 )
 from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import PLACE, find_stems
 from pcmklog.incidents.failures.successes import FENCING

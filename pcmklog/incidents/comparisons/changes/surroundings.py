@@ -4,8 +4,9 @@ from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import MONITOR_DELAY_S, ROUNDING_S
-from pcmklog.incidents.comparisons.changes.value import Failed, Link
+from pcmklog.incidents.comparisons.changes.value import Link
 from pcmklog.incidents.comparisons.objects import NamedObject, is_general, list_directories, list_objects
+from pcmklog.incidents.failures.harm import Failed
 from pcmklog.state.host.boots.dependencies import list_stop_dependencies
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.collected.symlinks import follow_symlinks, map_symlinks

@@ -14,25 +14,6 @@ LinkKind = Literal[
 Strength = Literal["strong", "weak", "none"]
 
 
-class Failed(NamedTuple):
-    """What failed on a node.  For a startup or a join, `resource` is the daemon and `operation` is empty."""
-
-    kind: Literal["operation", "startup", "join"]
-    resource: str
-    operation: str
-    node: str
-    at: float
-
-
-class LastSuccess(NamedTuple):
-    """When and where the same thing last worked.  For a failed monitor, `operation` is the start of the resource."""
-
-    node: str
-    at: float
-    proof: int | Line | None
-    operation: str = ""
-
-
 Act = tuple[object, ...]
 """What was done, such as a command line, or a package with its versions.  The repeats of a change have equal acts."""
 

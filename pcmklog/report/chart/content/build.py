@@ -16,10 +16,11 @@ from pcmklog.report.chart.content.title import write_title
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
 from pcmklog.report.chart.outline import outline_chart
 from pcmklog.report.chart.types import Chart
+from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import Postmortem, Waterfall
 from pcmklog.report.narrative.prose import drop_full_stop
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.store import Store
 

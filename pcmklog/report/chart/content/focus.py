@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.wording.impact import get_time_of_effect
+from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.downtimes import IncidentDowntimes, is_outage_entry
 from pcmklog.report.chart.content.fencing import is_fencing_result
@@ -16,8 +16,8 @@ from pcmklog.report.chart.content.history import find_extent, index_sequences
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import Waterfall
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch
 from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.state.sequences.record import list_sequences

@@ -24,9 +24,9 @@ from pcmklog.report.chart.content.tracks import (
 )
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall, WaterfallSequence
 from pcmklog.report.narrative.prose import capitalize, compose
 from pcmklog.report.narrative.types import Place
+from pcmklog.report.sequences.types import BrokenOrder, Waterfall, WaterfallSequence
 from pcmklog.state.host.boots.sequence_steps import find_span
 from pcmklog.state.sequences.record import SequenceRecord, Step, list_sequences
 from pcmklog.store import Store, once

@@ -3,9 +3,9 @@
 from pcmklog.report.chart.content.focus import Focus
 from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import Waterfall
 from pcmklog.report.narrative.prose import compose
 from pcmklog.report.narrative.types import Prose
+from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
 
 MEMBERSHIP_RULES = ("MEM", "QRM")  # how their codes begin

@@ -20,8 +20,8 @@ from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
 from pcmklog.report.chart.types import Chart, list_rows
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.keys.types import Waterfall, WaterfallSequence
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
+from pcmklog.report.sequences.types import Waterfall, WaterfallSequence
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store

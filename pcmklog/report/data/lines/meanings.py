@@ -6,7 +6,7 @@ import numpy as np
 
 from pcmklog.ingest.catalog.meanings import describe_kind, describe_line
 from pcmklog.model import Section
-from pcmklog.report.agent_lines import describe_agent_line
+from pcmklog.report.narrative.agent_lines import describe_agent_line
 from pcmklog.store import Store
 
 MAX_WORDED = 150  # troubled messages whose wording is looked up; all others have the meaning of their kind

@@ -9,14 +9,14 @@ from pcmklog.report.data.lines.applications import LEFT_OUT, is_of_application, 
 
 if TYPE_CHECKING:
     from pcmklog.model import Section
-    from pcmklog.report.narrative.keys.types import Postmortem
+    from pcmklog.report.data.postmortem.types import Postmortem
     from pcmklog.report.narrative.types import EventLine, InterruptionRow, OutageLine, Span
     from pcmklog.store import Store
 
 
 def withhold_timelines(store: Store, report: Section, postmortem: Postmortem) -> None:
     """Remove those quotations from the timelines and the outages of a post-mortem."""
-    from pcmklog.report.narrative.keys.timeline import add_timeline  # noqa: PLC0415 - few reports need it
+    from pcmklog.report.data.postmortem.timeline import add_timeline  # noqa: PLC0415 - few reports need it
 
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
     withhold_quotations(store, cited, postmortem.get("other_events", ()))

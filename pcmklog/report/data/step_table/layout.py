@@ -8,7 +8,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.report import wording
 from pcmklog.report.data.step_table.column import Absence, Cell, Column, Proof, Title
 from pcmklog.report.data.step_table.milestones import load_milestones
-from pcmklog.report.narrative.keys.types import StepCell, StepColumn, StepRow
+from pcmklog.report.data.step_table.types import StepCell, StepColumn, StepRow
 from pcmklog.report.narrative.prose import compose, locate, merge_text
 from pcmklog.report.narrative.types import Place, Prose
 from pcmklog.report.sequences.timing import format_offset

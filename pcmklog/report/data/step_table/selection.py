@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report.data.step_table.tables import StepTables
-from pcmklog.report.facts import Report
-from pcmklog.report.narrative.keys.types import StepTable
+from pcmklog.report.data.step_table.types import StepTable
+from pcmklog.report.data.types import Report
 from pcmklog.state.sequences.record import SequenceRecord
 
 

@@ -4,8 +4,8 @@ from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property, partial
 from math import inf
 
-from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.sequences.missing import list_missing_sequences, list_refused_stops
@@ -14,7 +14,7 @@ from pcmklog.model import Finding
 from pcmklog.report.data.step_table import layout, marks, remarks, subjects
 from pcmklog.report.data.step_table.column import Cell, Column, Title
 from pcmklog.report.data.step_table.milestones import fill_milestones
-from pcmklog.report.narrative.keys.types import StepTable
+from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.state.host.boots.sequence_steps import involves_host
 from pcmklog.state.sequences.good_runs import Comparisons, choose_comparisons
 from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_sequences

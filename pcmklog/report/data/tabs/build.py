@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from math import inf
 
+from pcmklog.incidents.impact.stops import find_stops
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.report.data.planned import find_stops
 from pcmklog.report.data.services import MAX_SERVICES
 from pcmklog.report.data.tabs.events import is_of_fencing, is_of_membership, list_events, make_selection, write_rows
 from pcmklog.report.data.tabs.nodes import list_node_tabs

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from pcmklog.parsers.secret_names import is_secret_setting
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 
 
 def clean_json(documents: Sequence[str], clean: Callable[[Sequence[str]], list[str]]) -> list[str]:

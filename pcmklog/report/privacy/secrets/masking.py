@@ -24,7 +24,7 @@ from pcmklog.common import automata
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import BEFORE_USERS, ORDINARY_USER
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
-from pcmklog.report.code_blocks import LANGUAGE, OPENING_FENCE
+from pcmklog.report.blocks.code_blocks import LANGUAGE, OPENING_FENCE
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts

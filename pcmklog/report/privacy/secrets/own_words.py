@@ -67,7 +67,7 @@ def blank_names(text: str, own_commands: Container[tuple[int, int]], list_names:
 
 def list_wordings() -> Iterator[str]:
     """Yield the sentences on causes and on options, with their placeholders and without the commands."""
-    from pcmklog.incidents.causes.catalogue import load_catalogue  # noqa: PLC0415 - few secrets are plain words
+    from pcmklog.incidents.catalogue import load_catalogue  # noqa: PLC0415 - few secrets are plain words
     from pcmklog.parsers.options import SCOPES, load_options  # noqa: PLC0415 - likewise
 
     for option in (option for scope in SCOPES for option in load_options(scope).values()):

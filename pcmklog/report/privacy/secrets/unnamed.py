@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.common import automata
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.report.code_blocks import LANGUAGE, OPENING_FENCE
+from pcmklog.report.blocks.code_blocks import LANGUAGE, OPENING_FENCE
 from pcmklog.report.privacy.secrets import ansible_tasks, logons, parameters, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.state.host.commands import written_texts

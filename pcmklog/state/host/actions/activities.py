@@ -1,6 +1,6 @@
 """What people and tools did on the nodes: commands, logins, package changes, boots, denials."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from itertools import chain
 from math import inf
 
@@ -116,3 +116,11 @@ def read_effects(store: Store) -> list[Change]:
 def read_undated_effects(store: Store) -> list[Change]:
     """Return the effects of the commands in shell histories without times, in their order."""
     return [effect for typed in list_tool_activities(store) if typed.is_undated for effect in list_effects(typed)]
+
+
+def read_typed_commands(
+    store: Store, since: float, until: float, nodes: Collection[str | None] | None
+) -> list[Activity]:
+    """Return the commands that were run on these nodes, or on any, the latest first."""
+    activities = reversed(read_activities(store, since, until))
+    return [one for one in activities if one.kind == "command" and (nodes is None or one.node in nodes)]

@@ -1,7 +1,7 @@
 """Find where a piece of work departed from its procedure.
 
 A check rests on what the logs or the files show, and never on a missing command.  The entries of
-incidents/causes/catalogue/procedures.toml word its results, and say which harm each can do.
+incidents/catalogue/procedures.toml word its results, and say which harm each can do.
 """
 
 from collections.abc import Callable, Iterable, Mapping

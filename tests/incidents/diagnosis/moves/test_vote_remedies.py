@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.causes.catalogue import get_step
+from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.causes.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_advice

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.report.narrative.parts.overview import MAX_SINGLE_ROWS
 from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.report.parts.overview import MAX_SINGLE_ROWS
 from pcmklog.report.wording import UNKNOWN
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span

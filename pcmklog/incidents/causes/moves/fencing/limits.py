@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import ROUNDING_S, STONITH_TIMEOUT_S
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
+from pcmklog.incidents.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.questions import Case, Link, WhoSet
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import RecoveryWaited, conclude

@@ -5,7 +5,7 @@ from itertools import combinations
 from typing import NamedTuple
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude

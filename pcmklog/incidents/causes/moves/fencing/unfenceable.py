@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.common import packaged
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, Remedy, make_remedy
+from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_change
 from pcmklog.incidents.causes.questions import Case, Link, WhoSet
 from pcmklog.incidents.claims import AnyClaim

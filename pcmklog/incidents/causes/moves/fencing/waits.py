@@ -5,9 +5,9 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import RECENT_ACTIVITY_S
-from pcmklog.incidents.causes.catalogue import FENCE_DEVICE, make_remedy
+from pcmklog.incidents.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
-from pcmklog.incidents.causes.judge import find_repair
+from pcmklog.incidents.causes.judging.judge import find_repair
 from pcmklog.incidents.causes.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.causes.suspects.changes import find_change_of_device
 from pcmklog.incidents.causes.suspects.installation import list_execution_errors

@@ -5,10 +5,10 @@ from dataclasses import replace
 from itertools import islice
 
 from pcmklog.common.windows import COMMAND_EFFECT_S
-from pcmklog.incidents.causes.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.changes import list_network_changes
 from pcmklog.incidents.causes.undo.effects import invert_link_down
 from pcmklog.incidents.causes.undo.guard import make_undo

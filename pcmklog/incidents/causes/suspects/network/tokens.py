@@ -6,9 +6,9 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import RECENT_ACTIVITY_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.changes import list_network_changes
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude

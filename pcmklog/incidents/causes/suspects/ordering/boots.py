@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import WhoRanUnit
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.ordering.dependencies import list_enforced_dependencies
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude

@@ -5,10 +5,10 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.configuration import has_configuration
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.owners.providers import name_in_constraint
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import OrderGap, conclude

@@ -10,7 +10,7 @@ from math import inf
 from typing import TypedDict
 
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.ordering import attempts, remedies
 from pcmklog.incidents.causes.suspects.ordering.boot_races import LateUnit, find_late_units
 from pcmklog.incidents.causes.suspects.ordering.shutdowns import StoppedUnit, find_cut_link, find_stopped_units

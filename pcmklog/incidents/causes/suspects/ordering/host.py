@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import get_entry, make_remedy
+from pcmklog.incidents.catalogue import get_entry, make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import Ruling, Suspect
+from pcmklog.incidents.causes.judging.rulings import Ruling, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.failures.obstacles import list_obstacles

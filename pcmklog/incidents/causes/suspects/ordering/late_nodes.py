@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from math import ceil, inf
 
 from pcmklog.common.windows import LONGEST_BOOT_S, MINUTE_S, ROUNDING_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.ordering.remedies import look_up_name_first
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import StartHeldUp

@@ -2,9 +2,9 @@
 
 import re
 
-from pcmklog.incidents.causes.catalogue import get_entry, make_remedy
+from pcmklog.incidents.catalogue import get_entry, make_remedy
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
 from pcmklog.incidents.causes.questions import Case, Link, WhyFound
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.model import Line

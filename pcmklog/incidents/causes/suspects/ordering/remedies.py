@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.incidents.causes.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.suspects.ordering.boot_races import LateUnit
 from pcmklog.incidents.causes.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.causes.suspects.ordering.ties import Tie

@@ -5,9 +5,9 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.failures.footprints import load_footprints

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from itertools import chain, islice
 
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.rulings import Suspect
+from pcmklog.incidents.causes.judging.rulings import Suspect
 from pcmklog.incidents.causes.suspects.owners import accounts, devices, inventory, parameters, providers
 
 FINDERS = (

@@ -4,12 +4,12 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
-from pcmklog.incidents.causes.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.judge import Condition, judge_condition
+from pcmklog.incidents.causes.judging.reach import Strength
+from pcmklog.incidents.causes.judging.rulings import Suspect
 from pcmklog.incidents.causes.questions import Case, WhyFailed
-from pcmklog.incidents.causes.reach import Strength
-from pcmklog.incidents.causes.rulings import Suspect
 from pcmklog.incidents.causes.suspects.owners.providers import list_providers
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude

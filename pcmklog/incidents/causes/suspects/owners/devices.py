@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.common.windows import BASELINE_S, ROUNDING_S, SAME_ATTEMPT_S
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.suspects.owners.providers import list_providers
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, DeviceValue, conclude

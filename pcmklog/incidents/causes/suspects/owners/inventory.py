@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.causes.catalogue import make_remedy
+from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case
-from pcmklog.incidents.causes.rulings import PROVEN, Suspect
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.failures.errors import Error

@@ -1,0 +1,195 @@
+"""Find the stops that belong to no incident: planned work, other planned interruptions, and the rest."""
+
+from collections.abc import Mapping, Sequence
+from math import inf
+from typing import Literal, NamedTuple
+
+from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.database.near import has_time_between
+from pcmklog.incidents.claims.concluded import is_misstep
+from pcmklog.incidents.incident import Incident
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.window import Window
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
+from pcmklog.state.procedures.model import STEP_REACTION_S, Work
+from pcmklog.state.procedures.recognition import PROCEDURE_STEP_GAP_S
+from pcmklog.state.procedures.work import list_work
+from pcmklog.state.resources.service_outages import merge_outages
+from pcmklog.state.resources.tables import Outage, group_by_service, index_services
+from pcmklog.state.unexplained import Stop, find_other_stops
+from pcmklog.store import Store
+
+WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
+NO_WORK = -1
+PROBING_S = 10.0  # after a node has rejoined, in which the cluster probes it
+
+
+class ToldWork(NamedTuple):
+    """A piece of work with the outages that no incident has, and the incidents that began during it."""
+
+    work: Work
+    outages: tuple[Outage, ...]
+    incidents: tuple[Incident, ...]
+    is_minor: bool
+
+    @property
+    def outcome(self) -> WorkOutcome:
+        if self.incidents:
+            return "incident"
+        if any(misstep.is_open for misstep in self.work.missteps) or self.work.marks[-1].until == inf:
+            return "unfinished"
+        return "deviated" if self.work.missteps else "finished"
+
+    def list_summed(self) -> list[Outage]:
+        """Return the outages whose length its entry gives: those of the services that came back in the end."""
+        left = {name for row in merge_outages(self.outages) if row.ended is None for name in row.resources}
+        return [row for row in self.outages if row.resource not in left]
+
+
+def select_work(
+    store: Store, reports: Sequence[IncidentReport], window: Window, ordered: Mapping[Outage, float]
+) -> list[ToldWork]:
+    """Return the work of a time range.  What began in the course of an incident is its repair, and was not planned.
+
+    `ordered` has the time of the command or change that asked for an outage.
+    """
+    incidents = [*(report.incident for report in reports), *window.others]
+    planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
+    told = {row for incident in incidents for row in incident.outages}
+    costs: dict[int, list[Outage]] = {}
+    for stop in group_by_service(row for row in list_interrupted(store) if row not in told) if planned else ():
+        numbers = [_find_owner(planned, row, ordered.get(row, -inf)) for row in stop]
+        of_stop = max(numbers) if all(row.ended for row in stop) else NO_WORK  # the rest of a group goes with a member
+        for row, number in zip(stop, numbers, strict=True):
+            costs.setdefault(of_stop if number == NO_WORK else number, []).append(row)
+    causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
+    blamed = {claim.evidence[0]: incident for claim, incident in causes}
+    found = []
+    for number, work in enumerate(planned):
+        if work.began <= window.until and window.since <= work.ended:
+            caused = [blamed.get(misstep.proof) for misstep in work.missteps]
+            hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
+            is_near = any(_find_work_before(planned, incident) is work for incident in incidents)
+            is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not is_near)
+            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
+    return [told for told in found if window.is_about(row.resource for row in told.outages)]
+
+
+def _find_owner(planned: Sequence[Work], outage: Outage, ordered: float) -> int:
+    """Return the place of the work with the latest step that can have made an outage."""
+    dates = (work.date_step_for(outage, ordered) for work in planned)
+    return max(((at, number) for number, at in enumerate(dates) if at is not None), default=(0.0, NO_WORK))[1]
+
+
+def _is_repair(work: Work, incident: Incident) -> bool:
+    if incident.began is None or work.began <= incident.began + SAME_MOMENT_S:
+        return False
+    is_down = incident.is_open and work.procedure.is_routine
+    return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
+
+
+def _find_work_before(planned: Sequence[Work], incident: Incident) -> Work | None:
+    """Return the last work shortly before an incident that is more than routine."""
+    near = (
+        work for work in reversed(planned) if incident.began is None or _is_hit(work, incident, PROCEDURE_STEP_GAP_S)
+    )
+    return next((work for work in near if not work.procedure.is_routine), None)
+
+
+def _is_hit(work: Work, incident: Incident, after_s: float = STEP_REACTION_S) -> bool:
+    return incident.began is not None and work.began - SAME_MOMENT_S <= incident.began <= work.ended + after_s
+
+
+class Stops(NamedTuple):
+    """The stops of a cluster that are in no incident; nobody has looked for the orders of the `older` ones."""
+
+    store: Store
+    planned: Sequence[Stop]
+    others: Sequence[Stop]
+    older: Sequence[Sequence[Outage]]
+    work: Sequence[ToldWork] = ()
+
+
+def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Window | None = None) -> Stops:
+    """Return the planned interruptions and the other stops: together they have each outage that no incident has.
+
+    Work that began an incident is not planned.  Beside incidents, a node that only left is not told.
+    """
+    window = window or Window(-inf, inf)
+    since, until, incidents = window.since, window.until, [*(one.incident for one in reports), *window.others]
+    told = {row for incident in incidents for row in incident.outages}
+    found = [one for one in find_planned(store, since, until) if told.isdisjoint(one.outages)]
+    begins = sorted(incident.began for incident in incidents if incident.began is not None)
+    planned = [*filter(None, (_select_untouched(one, begins) for one in found))]
+    told.update(row for one in planned for row in one.outages)
+    left = group_by_service(row for row in list_interrupted(store) if row not in told and since <= row.began <= until)
+    away = {absence for one in planned for absence in one.absences}
+    absences = [
+        one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
+    ]
+    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
+    ordered = {row: stop.order.ts for stop in found for row in stop.outages}
+    ordered |= {row: stop.order.ts for stop in others if stop.order for row in stop.outages}
+    work = select_work(store, reports, window, ordered)
+    others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
+    of_work = [
+        stop for stop in others if (own := _find_work(stop, work)) and own.outcome == "finished" and _is_over(stop)
+    ]
+    stops = sorted([*(Stop(one.order.ts, *one) for one in planned), *of_work], key=lambda stop: stop.ts)
+    dated = Stops(
+        store,
+        [one for one in stops if window.is_about(row.resource for row in one.outages)],
+        [one for one in others if one not in of_work and window.is_about(row.resource for row in one.outages)],
+        [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
+        work,
+    )
+    return _open_unwatched_begins(dated)
+
+
+def _open_unwatched_begins(stops: Stops) -> Stops:
+    """Return the stops without an earliest begin for the services that nobody had watched until they were stopped."""
+    services = index_services(stops.store)
+    opened = {
+        row: row._replace(earliest=None, basis="assumed")
+        for told in stops.work
+        for row in told.outages
+        if row.ended and told.work.is_unwatched_before(row, services[row.resource].parent)
+    }
+
+    def reopen(rows: Sequence[Outage]) -> tuple[Outage, ...]:
+        return tuple(opened.get(row, row) for row in rows)
+
+    return stops._replace(
+        planned=[stop._replace(outages=reopen(stop.outages)) for stop in stops.planned],
+        others=[stop._replace(outages=reopen(stop.outages)) for stop in stops.others],
+        older=[*map(reopen, stops.older)],
+        work=[told._replace(outages=reopen(told.outages)) for told in stops.work],
+    )
+
+
+def _is_over(stop: Stop) -> bool:
+    return all((*(row.ended for row in stop.outages), *(away.rejoined for away in stop.absences)))
+
+
+def _find_work(stop: Stop, work: Sequence[ToldWork]) -> ToldWork | None:
+    """Return the work whose entry tells all of a stop."""
+    for told in work:
+        holds = told.work.select("stop", "fence")
+        is_out = (any(hold.node == away.node and hold.covers(away.noticed) for hold in holds) for away in stop.absences)
+        if {*stop.outages} <= {*told.outages} and all(is_out):
+            return told
+    return None
+
+
+def _find_order_in_work(stop: Stop, work: Sequence[ToldWork]) -> Order | None:
+    """Return the command for a whole procedure that was running at a stop."""
+    told = _find_work(stop, work)
+    commands = (mark.command for mark in (told.work.marks if told else ()))
+    return next((command for command in commands if command and command.ts <= stop.ts <= (command.until or -inf)), None)
+
+
+def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> Interruption | None:
+    """Return what was over before an incident began: the services may be back long before the node is."""
+    parts = [interruption, interruption._replace(absences=())] if interruption.outages else [interruption]
+    return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + PROBING_S)), None)

@@ -1,0 +1,69 @@
+"""Name a cause in a short clause that can follow "because"."""
+
+from pcmklog.incidents.catalogue import expand_entry, fill_entry, get_entry
+from pcmklog.incidents.claims import AnyClaim, concluded
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.findings.effects import get_impact
+from pcmklog.incidents.findings.lessons import find_reason_lesson
+from pcmklog.report.narrative.clauses.conclusions import name_concluded
+from pcmklog.report.narrative.clauses.effects import describe_effect, locate_findings
+from pcmklog.state.host.boots.unit_names import describe_unit
+from pcmklog.words import NOBODY, PLACEHOLDER, fill_placeholders, listing
+
+LISTS = ("nodes", "missing")  # the fields that a headline enumerates
+
+
+def name_cause(claim: AnyClaim) -> str:
+    """Return a cause as a short clause to follow "because"; empty if there is none for its kind."""
+    match claim:
+        case ProgramLogged():
+            return _name_reason(claim)
+        case RuleStates():
+            return claim.because
+        case concluded.KnownProblem() if claim.match.problem.packages:
+            return claim.match.problem.title
+        case NoPlace():
+            return claim.reason.text
+        case Found():
+            return _name_finding(claim)
+        case _:
+            return _name_conclusion(claim)
+
+
+def _name_finding(claim: Found) -> str:
+    if {"setting", "working node"} <= (extra := claim.finding.extra).keys():
+        return f"corosync.conf differs between {claim.node} and {extra['working node']} ({extra['setting']})"
+    earlier = f", as it had {locate_findings(claim.earlier)}" if claim.earlier else ""
+    return get_impact(claim.finding.code).text and describe_effect([claim.finding]) + earlier
+
+
+def _name_conclusion(claim: AnyClaim) -> str:
+    if isinstance(claim, concluded.Concluded):
+        return name_concluded(claim)
+    if isinstance(claim, concluded.FileDiffers) and claim.node:
+        return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
+    if isinstance(claim, concluded.NodeUnavailable):
+        return f"the cluster was not running on {claim.node}"
+    if isinstance(claim, concluded.ParameterChanged):
+        name = f"{claim.value.operation} {claim.value.name}".strip()
+        return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
+    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
+    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
+        fields["node"] = fields["nodes"]
+    if isinstance(claim, concluded.UnitOutOfOrder | concluded.StartHeldUp):
+        fields["unit"] = describe_unit(claim.unit)
+    entry = concluded.name_entry(claim)
+    if isinstance(claim, concluded.EffectStands) and get_entry(special := f"{entry}-{claim.user.lower()}").because:
+        entry = special
+    needed = PLACEHOLDER.findall(expand_entry(entry, "because", fields))
+    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+
+
+def _name_reason(claim: ProgramLogged) -> str:
+    """Return the class of an error in words, with the path that it is about."""
+    reason = found.name if (found := classify_reason(claim.quote)) else None
+    path = extract_arguments(claim.quote).get("path")
+    of_path = fill_placeholders(find_reason_lesson(reason, "of_path"), {"path": path}) if path else ""
+    clause = of_path or (found.cause if found else "") or find_reason_lesson(reason, "cause")
+    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

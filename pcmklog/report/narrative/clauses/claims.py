@@ -1,0 +1,252 @@
+"""Put claims into words.  Nothing is concluded from the result."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+from typing import assert_never
+
+from pcmklog.database.rows import group_rows
+from pcmklog.incidents.catalogue import fill_entry
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.claims.observed import EndState
+from pcmklog.report.narrative.clauses.conclusions import describe_conclusion
+from pcmklog.report.narrative.clauses.effects import describe_effect, locate_findings
+from pcmklog.report.narrative.clauses.outages import (
+    MAX_MEMBERS,
+    MAX_NODES,
+    describe_moves,
+    describe_outage,
+    describe_unstopped,
+)
+from pcmklog.report.narrative.clauses.takeovers import describe_data, describe_lone_primary
+from pcmklog.rules.engine.causes import is_setting
+from pcmklog.state.host.changes.change import choose_run_verb
+from pcmklog.state.nodes.absences import describe_return
+from pcmklog.state.nodes.presence import NodeState
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.state.resources.blocked import FAILED
+from pcmklog.state.resources.places import Place
+from pcmklog.state.resources.transitions import Move
+from pcmklog.state.sequences.gaps import describe_gap
+from pcmklog.words import (
+    capitalize_clause,
+    clock,
+    day,
+    duration,
+    full_stop,
+    is_other_day,
+    list_first,
+    listing,
+)
+
+MAX_EDITS = 2
+NO_PLACE_EFFECTS = {
+    "blocked": "",
+    "blocked later": "a further reason came later: ",
+    "no recovery": "the cluster did not recover the service: ",
+    "no failover": "no other node could take over: ",
+}
+OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
+
+
+def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
+    """Return what a claim says, as a clause without its node and time, or as sentences where it has neither."""
+    if isinstance(claim, concluded.Conclusion):
+        return describe_conclusion(claim)
+    match claim:
+        case observed.Found():
+            return _describe_finding(claim)
+        case observed.RuleStates() | observed.HostRecorded():
+            return claim.text
+        case observed.Observed():
+            return fill_entry(claim.entry, "text", dict(claim.values))
+        case observed.ProgramLogged():
+            return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
+        case observed.CommandRun():
+            return f"{claim.user} {choose_run_verb(claim.tool)}: {claim.quote}"
+        case observed.ConfigurationChanged():
+            return _describe_change(claim)
+        case observed.ShutdownRequested():
+            return f"Pacemaker was asked to shut down on {claim.node}"
+        case observed.PacemakerStarted():
+            return f"Pacemaker started on {listing(claim.nodes)}"
+        case observed.FencingDelayed():
+            attempts = "1 attempt" if claim.attempts == 1 else f"{claim.attempts} attempts"
+            return f"{attempts} to fence {claim.target} failed, which delayed the recovery by {duration(claim.seconds)}"
+        case observed.StopTimedOut():
+            return f"the stop of {claim.resource} timed out after {duration(claim.seconds)}"
+        case observed.NoPlace():
+            text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
+            text += OLDER_THAN_LOGS * claim.is_older_than_logs
+            return capitalize_clause(text) if claim.effect == "blocked" else text
+        case observed.ServiceDown() if claim.may_have_run:
+            return describe_unstopped(claim.outage)
+        case observed.ServiceDown():
+            return describe_outage(claim.outage, is_only_started=claim.is_only_started, status=claim.status)
+        case observed.NoOutage():
+            told = _describe_open_stops(claim.open_stops) if claim.open_stops else _describe_no_outage(claim)
+            return " ".join(filter(None, (claim.effect, told)))
+        case observed.ServicesMoved():
+            return describe_moves(claim.outages)
+        case observed.PrimaryLost():
+            return describe_data(claim)
+        case observed.SecondaryMissing():
+            return describe_lone_primary(claim)
+        case observed.NodeReturned():
+            return _describe_return(claim)
+        case observed.ServiceEndState() | observed.NodeEndState():
+            return next(describe_end_states([claim]))
+        case observed.NothingStandsOut(gap=(began, until)):
+            return (
+                f"the logs of {claim.node} {describe_gap(began, until)}{', before the failure' if until == inf else ''}"
+            )
+        case observed.NothingStandsOut(has_logs=False):
+            return f"the bundle has no logs of {claim.node}"
+        case observed.NothingStandsOut():
+            return f"no reason was found in the logs of {claim.node}"
+        case _:
+            assert_never(claim)
+
+
+def _describe_finding(claim: observed.Found) -> str:
+    finding = claim.finding
+    if claim.also_on and finding.at is None and is_setting(finding):
+        return f"{finding.title} Likewise on {listing(other.node or '' for other in claim.also_on)}."
+    if claim.also_on:
+        group = [finding, *claim.also_on]
+        return full_stop(describe_effect(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
+    likewise = f" Likewise {locate_findings(claim.earlier)}." if claim.earlier else ""
+    return _date_title(claim, finding.title) + likewise
+
+
+def state_finding(claim: observed.Found) -> str:
+    """Return the sentence on a finding, without the message that it quotes if another claim has that message."""
+    if claim.omits_quote and claim.finding.lead:
+        return _date_title(claim, claim.finding.lead)
+    return _describe_finding(claim)
+
+
+def _date_title(claim: observed.Found, title: str) -> str:
+    """Return the sentence of a rule, behind its date if that is another than the incident's."""
+    at = claim.finding.at
+    return full_stop(f"{day(at)}: {title}" if at is not None and is_other_day(at) else title)
+
+
+def _describe_open_stops(moves: Sequence[Move]) -> str:
+    plans = (
+        f"to {action} {list_first([move.resource for move in own], MAX_MEMBERS)} on {node}"
+        for (action, node), own in group_rows(moves, "action", "source").items()
+    )
+    return (
+        f"At {clock(moves[0].ts)} the scheduler planned {list_first([*plans], MAX_NODES)}. "
+        "These logs show neither the result nor a takeover by another node."
+    )
+
+
+def _describe_no_outage(claim: observed.NoOutage) -> str:
+    """Return which services did not run although the incident has no outage; nothing if all of them ran."""
+    if names := claim.unplaced:
+        who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
+        return f"{who} left with no node to run on; these logs do not show when this began."
+    if names := claim.left_stopped:
+        who = list_first(names, MAX_NODES)
+        return f"{who} had been stopped cleanly, starting at {clock(claim.stopped_at)}, and stayed down."
+    if names := claim.down_meanwhile:
+        who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
+        return f"{who} down during that time, but the logs do not show that this incident was the reason."
+    return ""
+
+
+def _name_failure(claim: observed.ProgramLogged) -> str:
+    return f"the {claim.operation} of {claim.resource} failed: " if claim.resource else ""
+
+
+def _describe_change(claim: observed.ConfigurationChanged) -> str:
+    if not claim.user:
+        return "the configuration was changed"
+    edits = "; ".join(claim.edits[:MAX_EDITS]) + ("; and more" if len(claim.edits) > MAX_EDITS else "")
+    return f"{claim.user} changed the configuration with {claim.tool}: {edits}"
+
+
+def _describe_reason(reason: Reason) -> str:
+    """Return the text of a reason with the id of its element in the CIB."""
+    is_named = not reason.ids or reason.ids[0] in reason.text or reason.kind in (*FAILED, "no-promotion-score")
+    return reason.text if is_named else f"{reason.text} (id {reason.ids[0]})"
+
+
+# ---------------------------------------------------------------------- services and nodes
+
+
+def _describe_return(claim: observed.NodeReturned) -> str:
+    """Return when a node booted and rejoined."""
+    lack = " with Corosync only: Pacemaker did not start" if claim.lacks_pacemaker else ""
+    return f"{claim.absence.node} {describe_return(claim.absence)}{lack}."
+
+
+def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
+    """Yield the state of services and nodes; those in the same state share a sentence."""
+    alike: dict[object, list[EndState]] = {}
+    for claim in states:
+        alike.setdefault(_identify_state(claim), []).append(claim)
+    for first, *others in alike.values():
+        if isinstance(first, observed.ServiceEndState) and first.may_run_on:
+            words = f"{'are' if others else 'is'} blocked, and may still run on {first.may_run_on}"
+        elif isinstance(first, observed.ServiceEndState):
+            words = _describe_place(first.place, is_plural=bool(others))
+            if first.second_copy_on:
+                words += f", and may also still run on {first.second_copy_on}"
+        else:
+            has_ended = first.has_failed and first.state.state == "stopped"  # nobody asked it to stay down
+            state = first.state._replace(state="no corosync") if has_ended else first.state
+            words = _describe_node_state(state, is_plural=bool(others))
+        yield f"{listing(claim.name for claim in (first, *others))} {words}."
+
+
+def _identify_state(claim: EndState) -> object:
+    """Return all that the words for a state depend on."""
+    if isinstance(claim, observed.ServiceEndState):
+        place = claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
+        return place, claim.second_copy_on
+    state, absence = claim.state, claim.state.absence
+    if state.state in ("member", "separated", "down") and absence:
+        return "node", state.state, state.is_pacemaker_unseen, state.is_waiting
+    times = (absence.booted, absence.rejoined) if state.state == "booted" and absence else (state.since,)
+    return "node", state.state, *_in_seconds(*times)
+
+
+def _in_seconds(*times: float | None) -> tuple[int | None, ...]:
+    return tuple(None if at is None else int(at) for at in times)
+
+
+def _describe_place(place: Place, *, is_plural: bool) -> str:
+    is_, was, runs = ("are", "were", "run") if is_plural else ("is", "was", "runs")
+    if not place.nodes:
+        words = {
+            "down": f"{is_} not running",
+            "stopped": f"{was} stopped on request",
+            "removed": f"{was} removed from the configuration",
+        }
+        return words.get(place.state, "may or may not run when these logs end")
+    promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
+    role = ", with no instance promoted" if place.state == "unpromoted" else promoted
+    taken = "" if place.taken is None else f" at {clock(place.taken)}"
+    source = f", according to {place.tool}{taken}" if place.tool else ""
+    return f"{runs} on {listing(place.nodes)}{role}{source}"
+
+
+def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
+    is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
+    if state.state == "broken pacemaker":
+        return f"{has} Corosync running, but {f'no {state.lacks}' if state.lacks else 'no working Pacemaker'}"
+    if state.state in ("no pacemaker", "no corosync") or state.absence is None:
+        layer = "Corosync" if state.state == "no corosync" else "Pacemaker"
+        return f"{has} had no {layer} running since {clock(state.since)}"
+    if state.is_waiting:
+        return f"{is_} running alone, without quorum; the logs of the other nodes end before {its} boot"
+    doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""
+    return {
+        "member": ("are members again" if is_plural else "is a member again") + doubt,
+        "booted": describe_return(state.absence, is_plural=is_plural),
+        "separated": f"{is_} running but {has} not rejoined {'the full cluster' if is_plural else 'the other nodes'}",
+        "stopped": f"stopped {its} cluster software at {clock(state.since)}",
+        "down": f"{has} not rejoined the cluster in these logs",
+    }[state.state]
