@@ -184,6 +184,12 @@ class Event(NamedTuple):
     line: int
 
 
+class DatedEvent(Event):
+    """An event that is known to have a time.  Only the type checker uses this class; see `common/times.py`."""
+
+    ts: float
+
+
 class Setting(NamedTuple):
     """A value of a configuration or inventory file.
 
@@ -356,6 +362,12 @@ class Finding:
     def is_only_quoted(self) -> bool:
         """Whether it claims nothing: it is not the fault of its rule, has no cause or effect, and is in no incident."""
         return self.variant == ONLY_QUOTED
+
+
+class DatedFinding(Finding):
+    """A finding that is known to have a time.  Only the type checker uses this class; see `common/times.py`."""
+
+    at: float
 
 
 LINK_TEST = "link-test"

@@ -7,11 +7,11 @@ answers.  Each is valid until one of `EVENT_TABLES` changes.
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from math import inf
 from typing import Any
 
 from duckdb import DuckDBPyConnection
 
+from pcmklog.common.times import unknown_first
 from pcmklog.model import Event
 
 MAX_EVENTS_IN_MEMORY = 50_000
@@ -52,7 +52,7 @@ def select_events(run: Run, condition: str, *values: object) -> Iterator[Event]:
 
 def _get_position(event: Event) -> tuple[float, int]:
     """Return what `select_events` orders by."""
-    return -inf if event.ts is None else event.ts, event.id
+    return unknown_first(event.ts), event.id
 
 
 def match_kinds(known: Collection[str], wanted: Sequence[str]) -> list[str]:

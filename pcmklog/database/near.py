@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from math import inf, nextafter
 
+from pcmklog.common.times import unknown_first
 from pcmklog.database.once import once
 from pcmklog.database.requirements import Query
 from pcmklog.database.store import Row, Store
@@ -15,8 +16,9 @@ class TimeIndex:
 
     def __init__(self, rows: Iterable[Row]) -> None:
         self._rows: dict[str, list[Row]] = defaultdict(list)
-        for row in sorted((row for row in rows if row.ts is not None), key=_order):
-            self._rows[row.node].append(row)
+        self._undated: dict[str, list[Row]] = defaultdict(list)
+        for row in sorted(rows, key=_order):
+            (self._undated if row.ts is None else self._rows)[row.node].append(row)
         self._times = {node: [row.ts for row in mine] for node, mine in self._rows.items()}
 
     @classmethod
@@ -31,6 +33,17 @@ class TimeIndex:
             times = self._times.get(node, [])
             found += self._rows[node][bisect_left(times, low) : bisect_right(times, high)] if times else []
         return sorted(found, key=_order)
+
+    def list_undated(self, nodes: Iterable[str]) -> list[Row]:
+        """Return the rows of some nodes that have no time."""
+        return sorted((row for node in nodes for row in self._undated.get(node, ())), key=_order)
+
+    def around(self, node: str, ts: float | None, *, before: float = 0.0, after: float = 0.0) -> list[Row]:
+        """Return the rows of a node from some seconds `before` a time to some seconds `after` it.
+
+        The lines of an excerpt without timestamps belong together, so an unknown time selects the undated rows.
+        """
+        return self.list_undated([node]) if ts is None else self.between([node], ts - before, ts + after)
 
     def has(self, node: str, low: float, high: float) -> bool:
         """Whether a node has one from one time to another."""
@@ -62,4 +75,4 @@ def index_by_time(query: str | Query) -> Callable[[Store], TimeIndex]:
 
 
 def _order(row: Row) -> tuple[float, int]:
-    return row.ts, row.id
+    return unknown_first(row.ts), row.id

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 
 from pcmklog.bundle.files import BULK_PATH, is_collected_non_log
+from pcmklog.common.times import keep_dated_events
 from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import FrameSource, FrameSpool
@@ -31,7 +32,7 @@ from pcmklog.database.statements import DEFINITION, find_changed_table, parse_if
 from pcmklog.database.table_cache import TableCache
 from pcmklog.database.texts import LineReader
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES, WholeLine, join_broken_lines
-from pcmklog.model import COLUMNS, STATUS_FORMAT, Block, Event, Evidence, Line, Note, Setting
+from pcmklog.model import COLUMNS, STATUS_FORMAT, Block, DatedEvent, Event, Evidence, Line, Note, Setting
 from pcmklog.parsers import daemons
 from pcmklog.words import IN_UTC, Zone
 
@@ -413,6 +414,10 @@ class Store:
     def events(self, *kinds: str, node: str | None = None) -> Iterator[Event]:
         """Yield the events of these kinds in order of time: all if none is named, a whole subject for `child.*`."""
         yield from self._events.of_kinds(kinds, node)
+
+    def dated_events(self, *kinds: str, node: str | None = None) -> list[DatedEvent]:
+        """Return those `events` that have a time."""
+        return keep_dated_events(self._events.of_kinds(kinds, node))
 
     def events_where(self, condition: str, *values: object) -> Iterator[Event]:
         """Yield the events for which an SQL condition over the table `event` holds, in order of time."""

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 from math import inf
 
+from pcmklog.common.times import keep_dated_findings
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.causes.grading.first_failure import list_series
@@ -303,10 +304,10 @@ def _doubt_stops(states: Sequence[EndState], report: IncidentReport) -> tuple[En
 
 def _list_second_copies(store: Store, report: IncidentReport) -> Iterator[RuleStates]:
     """Yield what a peer started while a node that had lost only its Corosync, and was not fenced, may still run it."""
-    losses = [finding for finding in report.findings if finding.code in load_graph().lost_messaging and finding.at]
+    losses = keep_dated_findings(finding for finding in report.findings if finding.code in load_graph().lost_messaging)
     if not losses or any(away.fenced for away in report.incident.absences) or report.outages:
         return
-    node, since = losses[0].node, losses[0].at or 0.0
+    node, since = losses[0].node, losses[0].at
     single = {row.resource for row in store.table("service") if row.form not in (*NO_SERVICES, "clone", "promotable")}
     runs = [run for run in list_runs(store) if run.resource in single]
     left = {run.resource for run in runs if run.node == node and run.covers(since - 1) and run.ending == "unknown"}

@@ -1,5 +1,6 @@
 """Decide whether the main cause of an incident explains its most severe finding, so that a title may say "because"."""
 
+from pcmklog.common.times import is_at_or_after, is_between
 from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.claims import AnyClaim, concluded
@@ -84,7 +85,7 @@ def _list_events(report: IncidentReport) -> list[Found]:
 def has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
-    is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
+    is_own = bool(left and is_at_or_after(report.incident.ended, left - REACTION_S))
     is_own = report.incident.is_open if node.state.state == "broken pacemaker" else is_own
     return is_own and not (node.is_well or node.is_premature)
 
@@ -94,4 +95,4 @@ def is_fault_in_move(report: IncidentReport) -> bool:
     fault, rows = report.headline.finding, [claim.outage for claim in report.outages]
     if fault.code not in load_graph().of_machine or fault.at is None:
         return False
-    return all(row.cause == "stopped" and row.began <= fault.at <= (row.stopped or 0.0) for row in rows)
+    return all(row.cause == "stopped" and is_between(fault.at, row.began, row.stopped) for row in rows)

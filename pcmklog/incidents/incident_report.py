@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.causes.grading.assessment import Assessment, grade_claims
@@ -350,7 +351,7 @@ class _Parts:
         """Return whether only a failed stop makes an outage, or an agent that could not even be run."""
         own = [finding for finding in self.findings if finding.node == outage.source]
         stops = (finding for finding in own if finding.operation == "stop" and finding.severity in GRAVE)
-        kept = {name for stop in stops if (stop.at or 0.0) <= (outage.ended or inf) for name in stop.resources}
+        kept = {name for stop in stops if not is_after(stop.at, outage.ended or inf) for name in stop.resources}
         if not kept or outage.role != "started" or any(away.fenced for away in self.incident.absences):
             return False
         if self.root in own and self.root.code in load_graph().daemon_ends:

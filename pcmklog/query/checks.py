@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from pcmklog.common.times import unknown_first
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.causes.diagnose import diagnose_incident
 from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
@@ -202,7 +203,7 @@ def _find_missed_orders(
 ) -> Iterator[MissedOrder]:
     """Diagnose the last incidents of a cluster with a fault in a boot or a shutdown, and yield what they missed."""
     by_id = {one.id: one for one in findings if not one.is_only_quoted}
-    own = sorted((one for one in incidents if one.root in by_id), key=lambda one: one.began or 0.0)
+    own = sorted((one for one in incidents if one.root in by_id), key=lambda one: unknown_first(one.began))
     in_reboots = [one for one in own if any(_is_in_reboot(store, by_id[name]) for name in one.findings)]
     for incident in in_reboots[-MAX_DIAGNOSED:]:
         for claim in diagnose_incident(store, incident, by_id).claims:

@@ -13,10 +13,11 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.spans import merge_spans
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import REACTION_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row, sort_rows
-from pcmklog.model import Event, Line
+from pcmklog.model import DatedEvent, Event, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.dc_activity import DcActivity, find_last, find_next, read_dc_activity
 from pcmklog.state.episodes import group_episodes
@@ -148,7 +149,9 @@ class Disruptions:
 
     def find_mending(self, faults: Sequence[Event]) -> tuple[Mending, float] | None:
         """Return the last end of some logged faults and the seconds of the longest, if each has ended."""
-        ends = [(end, end.ts - (one.ts or 0.0)) for one in faults if (end := self._mendings.get(one.id))]
+        ends = [
+            (end, end.ts - fault.ts) for fault in keep_dated_events(faults) if (end := self._mendings.get(fault.id))
+        ]
         if not ends or len(ends) < len(faults):
             return None
         return max(end for end, _ in ends), max(seconds for _, seconds in ends)
@@ -242,7 +245,7 @@ def find_disruptions(store: Store) -> Disruptions:
     return Disruptions(harms, dc, read_mendings(store), coalesce(find_coverage(store).find_end(), inf))
 
 
-def split_episodes(store: Store, events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[Event]]]:
+def split_episodes(store: Store, events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[DatedEvent]]]:
     """Yield what `group_episodes` does, with a new episode wherever the cluster had recovered."""
     for node, series in group_episodes(events, gap):
         for episode in find_disruptions(store).split_repeats(series, attrgetter("ts"), HEALTHY_S):

@@ -9,6 +9,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import MEMBER_LIST_DELAY_S, SAME_LOSS_S, TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
@@ -48,7 +49,7 @@ ENDS = Query(
 select m.node, m.ended as ts, coalesce(m.ended_event, m.last_event) as proof, p.daemon, p.last_event as peer_proof,
   coalesce(p.ended, p.last) - m.ended as longer
 from life m left join life p on p.node = m.node and p.role in ('mcp', 'controller') and p.how <> 'refused'
-  and coalesce(p.began, 0) < m.ended and coalesce(p.ended, p.last) > m.ended + ?
+  and coalesce(p.began, '-infinity'::double) < m.ended and coalesce(p.ended, p.last) > m.ended + ?
 where m.role = 'messaging' and m.how in ('stopped', 'exited', 'killed', 'failed') and m.ended is not null
 order by m.ended, m.node
 """,
@@ -182,7 +183,7 @@ def _check_fenced_is_silent(store: Store) -> CheckResult:
     }
     done = (row for row in read_fencings(store) if row.is_done and row.ended is not None)
     checked = [row for row in done if row.target in nodes_with_results]
-    since = [(row.ended or 0.0) + TRAILING_LINES_S for row in checked]
+    since = [require_time(row.ended) + TRAILING_LINES_S for row in checked]
     until = [inf if row.returned is None else row.returned for row in checked]
     asked = [*range(len(checked))], [row.target for row in checked], since, until
     breaches = []

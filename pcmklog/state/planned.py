@@ -12,6 +12,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.state.config.changes import WORD, Change, read_changes
@@ -197,8 +198,8 @@ def _find_change(store: Store, outage: Outage) -> Change | None:
 
 def _has_run_at(store: Store, outage: Outage, at: float) -> bool:
     """Return whether a resource already ran at a time; what created or started it did not stop it."""
-    runs = (run for run in list_runs(store) if run.resource == outage.resource and run.since is not None)
-    return not any(at < (run.since or 0.0) <= outage.began for run in runs if run.node == outage.source)
+    runs = (run for run in list_runs(store) if (run.resource, run.node) == (outage.resource, outage.source))
+    return not any(run.since is not None and at < run.since <= outage.began for run in runs)
 
 
 def _find_order_of_shutdown(store: Store, node: str, at: float) -> Activity | None:
@@ -207,7 +208,9 @@ def _find_order_of_shutdown(store: Store, node: str, at: float) -> Activity | No
     It does not count if Pacemaker was not started there again.
     """
     shutdown = find_shutdown(store, node, at, slack_s=COMMAND_EFFECT_S)
-    if shutdown and not any(run.node == node and run.role == MCP and (run.began or 0) > at for run in read_runs(store)):
+    if shutdown and not any(
+        run.node == node and run.role == MCP and is_after(run.began, at) for run in read_runs(store)
+    ):
         return None
     return find_shutdown_command(store, node, at)
 

@@ -29,7 +29,8 @@ def _find_end(store: Store, fault: Event) -> Row | None:
     entry = _load_entries().get(fault.kind)
     if entry is None or fault.ts is None:
         return None
-    same, found = tuple(entry.get("same", ())), fault
+    same = tuple(entry.get("same", ()))
+    found: Row = fault
     for step in entry["then"]:
         kinds = (step,) if isinstance(step, str) else tuple(step)
         indexes = _get_indexes(store)
@@ -37,7 +38,7 @@ def _find_end(store: Store, fault: Event) -> Row | None:
             indexes[kinds, same] = TimeIndex(
                 event._replace(node=_identify(event, same)) for event in store.events(*kinds)
             )
-        key, since = _identify(fault, same), found.ts or 0.0
+        key, since = _identify(fault, same), found.ts
         # Of one second, only the lines below it count.
         later = [row for row in indexes[kinds, same].between([key], since, since) if row.id > found.id]
         if (following := later[0] if later else indexes[kinds, same].after(key, since)) is None:

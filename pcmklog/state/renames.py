@@ -6,6 +6,7 @@ about an entry that was left behind.
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from math import inf
 from typing import Literal
 
 from pcmklog.database.once import once_per_bundle
@@ -72,7 +73,7 @@ def _find_resource_renames(store: Store) -> Iterator[Rename]:
         for old in sorted(gone.keys() - kept):
             alike = [name for name, made in near.items() if made[2] == gone[old] and name not in gone]
             # Two that ran side by side are one only if parameters say so, and the new one came later.
-            born = created[old][0].ts if old in created else 0.0
+            born = created[old][0].ts if old in created else -inf
             alike = [
                 n for n in alike if near[n][0].ts >= update.ts or (len(gone[old]) > 1 and near[n][0].ts > born + 1)
             ]

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterable, Iterator
 
-from pcmklog.model import Event
+from pcmklog.common.times import keep_dated_events
+from pcmklog.model import DatedEvent, Event
 
 VIRTUAL_EPOCH = -1e9  # where this clock begins: far from any time of a log
 
@@ -18,6 +19,6 @@ def pair_with_times(events: Iterable[Event]) -> Iterator[tuple[Event, float]]:
         yield event, VIRTUAL_EPOCH + number * 0.01 if event.ts is None else event.ts
 
 
-def fill_in_times(events: Iterable[Event]) -> Iterator[Event]:
+def fill_in_times(events: Iterable[Event]) -> list[DatedEvent]:
     """Yield the events with virtual times in place of missing ones; `get_real_time` removes them again."""
-    return (event._replace(ts=ts) for event, ts in pair_with_times(events))
+    return keep_dated_events(event._replace(ts=ts) for event, ts in pair_with_times(events))

@@ -12,6 +12,7 @@ import tarfile
 import tempfile
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from math import inf
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
@@ -23,6 +24,7 @@ from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
 from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import find_latest
 from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident import Incident
@@ -199,11 +201,9 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
         details = describe_incident(case) | {"away": sorted(away, key=natural), "read": "recent lines"}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
         marks = tuple(mark_finding(finding) for finding in findings if finding.severity != "info")
-        due = max(
-            ((mark.at or 0.0) + EXPECTED_FINDING_GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0
-        )
-        if any(mark.code not in EXPECTED for mark in marks):
-            due = 0.0
+        is_expected = all(mark.code in EXPECTED for mark in marks)
+        latest = find_latest(*(mark.at for mark in marks))
+        due = latest + EXPECTED_FINDING_GRACE_S if is_expected and latest is not None else -inf
         losses = tuple(_describe_losses(case))
         detected = DetectedIncident(details, marks, lasts, due, _identify_kind(report), losses)
         found.append(clean(detected) if clean else detected)

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident, DetectedLoss, FindingSignature
 from pcmklog.cli.watch.losses import STAGES, LossRecord, LossStage, NodeLoss
+from pcmklog.common.times import find_latest, is_after, unknown_first
 from pcmklog.common.windows import SAME_INCIDENT_S, SAME_MOMENT_S
 from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
@@ -75,7 +76,7 @@ class TrackedIncident:
         """Takes over what is known now."""
         known = {(mark.code, mark.nodes, mark.at) for mark in self.marks}
         self.marks += [mark for mark in seen.marks if (mark.code, mark.nodes, mark.at) not in known]
-        self.marks = sorted(self.marks, key=lambda mark: mark.at or 0.0)[-MAX_MARKS:]
+        self.marks = sorted(self.marks, key=lambda mark: unknown_first(mark.at))[-MAX_MARKS:]
         self.grave = max(self.grave, SEVERITIES.index(seen.details["severity"]))
         self.kinds += [seen.kind] * (seen.kind not in self.kinds)
 
@@ -103,8 +104,8 @@ class IncidentHistory:
             new_losses = {loss for loss in new_losses if loss.until > report_after}
         for seen in sorted(found, key=lambda seen: seen.details["began"] or ""):
             known = self._find_known(seen)
-            latest = max((mark.at for mark in seen.marks if mark.at is not None), default=0.0)
-            wanted = report_after is None or latest > report_after
+            latest = find_latest(*(mark.at for mark in seen.marks))
+            wanted = report_after is None or is_after(latest, report_after)
             losses = [detected for detected in seen.losses if detected.loss in new_losses]
             if known is None:
                 known = self._create_known(seen)
@@ -141,7 +142,7 @@ class IncidentHistory:
     @property
     def due(self) -> float:
         """When to look whether an incident that was only counted still lasts."""
-        silent = [one.marks[-1].at or 0.0 for one in self._known if one.silent and one.lasts and one.marks]
+        silent = [unknown_first(one.marks[-1].at) for one in self._known if one.silent and one.lasts and one.marks]
         return min((at + UPDATE_AFTER_S for at in silent if at + UPDATE_AFTER_S > time()), default=inf)
 
     def forget(self, events: Sequence[IncidentEvent]) -> None:
@@ -198,12 +199,11 @@ class IncidentHistory:
     def _create_known(self, seen: DetectedIncident) -> TrackedIncident:
         """Create the record of a new incident, counting it as a repetition if a similar one was recent."""
         kind, marks = seen.kind, [mark.at for mark in seen.marks if mark.at is not None]
-        began = min(marks, default=0.0)
+        began = min(marks, default=None)
         for one in reversed(self._known):
-            if (
-                kind in one.kinds
-                and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < RECURRENCE_GAP_S
-            ):
+            latest = find_latest(*(mark.at for mark in one.marks))
+            is_recent = began is None or is_after(latest, began - RECURRENCE_GAP_S)
+            if kind in one.kinds and is_recent:
                 known = TrackedIncident(_make_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
                 known.times, known.said = one.times + 1, one.said
                 return known
@@ -241,8 +241,8 @@ def _make_resolved_event(known: TrackedIncident, seen: DetectedIncident) -> Inci
 
 def _is_ongoing(seen: DetectedIncident) -> bool:
     """Whether a node is away or a service down for longer than the last times, perhaps."""
-    latest = max((mark.at for mark in seen.marks if mark.at is not None), default=0.0)
-    return seen.lasts and time() >= latest + UPDATE_AFTER_S
+    latest = find_latest(*(mark.at for mark in seen.marks))
+    return seen.lasts and not is_after(latest, time() - UPDATE_AFTER_S)
 
 
 def is_near(one: FindingSignature, other: FindingSignature) -> bool:
@@ -258,8 +258,8 @@ def _detect_update(known: TrackedIncident, seen: DetectedIncident) -> IncidentEv
     """Return an update if a known incident has become more severe, or has a new error much later."""
     if SEVERITIES.index(seen.details["severity"]) > known.grave:
         return known.event(UPDATE, seen)
-    last = max((mark.at for mark in known.marks if mark.at is not None), default=0.0)
-    fresh = [mark for mark in seen.marks if mark.grave >= ERROR and (mark.at or 0.0) > last + UPDATE_AFTER_S]
+    last = unknown_first(find_latest(*(mark.at for mark in known.marks)))
+    fresh = [mark for mark in seen.marks if mark.grave >= ERROR and is_after(mark.at, last + UPDATE_AFTER_S)]
     if not fresh:
         return None
     first = max(fresh, key=lambda mark: mark.grave)
@@ -269,5 +269,5 @@ def _detect_update(known: TrackedIncident, seen: DetectedIncident) -> IncidentEv
 
 def _make_key(seen: DetectedIncident) -> str:
     """Derive a stable key from the incident's first finding."""
-    first: Sequence[FindingSignature] = sorted(seen.marks, key=lambda mark: (mark.at or 0.0, mark.code))[:1]
+    first: Sequence[FindingSignature] = sorted(seen.marks, key=lambda mark: (unknown_first(mark.at), mark.code))[:1]
     return sha256(repr(first).encode("utf-8", "replace")).hexdigest()[:12]

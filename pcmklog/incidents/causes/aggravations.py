@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from operator import itemgetter
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import NOTABLE_WAIT_S, SAME_MOMENT_S
 from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.claims import AnyClaim
@@ -31,7 +32,7 @@ def find_aggravations(store: Store, incident: Incident, findings: Sequence[Findi
     found += islice(_find_queued_recoveries(store, incident), 1)
     found += islice(_find_blocked_restarts(store, incident), 1)
     found += (claim for finding in findings for claim in list_stated(store, finding, "worse"))
-    return sorted(found, key=lambda claim: claim.at or 0.0)[:MAX_CLAIMS]
+    return sorted(found, key=lambda claim: unknown_first(claim.at))[:MAX_CLAIMS]
 
 
 def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[AnyClaim]:

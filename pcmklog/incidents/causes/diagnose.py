@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
-from pcmklog.common.windows import LOSS_DETECTION_S
+from pcmklog.common.times import is_between, unknown_first
+from pcmklog.common.windows import LOSS_DETECTION_S, ROUNDING_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.aggravations import find_aggravations
 from pcmklog.incidents.causes.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
@@ -301,9 +302,9 @@ def _ask_why_down(case: Case) -> list[Answer]:
 def _ask_why_not_restarted(case: Case, first: Sequence[Answer]) -> tuple[Finding | None, list[Answer]]:
     """Return the start that failed during the recovery, and the chain that begins with it."""
     asked = [one.question.finding for one in first if isinstance(one.question, WhyFound)]
-    began = case.by_id[case.incident.root].at or 0.0
+    began = unknown_first(case.by_id[case.incident.root].at)
     starts = (one for one in case.findings if one.operation in BLOCKING and is_operation(one))
-    starts = (one for one in starts if one.severity != "warning" and (one.at or began) >= began - causes.STAMP_SLACK)
+    starts = (one for one in starts if one.severity != "warning" and (one.at or began) >= began - ROUNDING_S)
     answers: list[Answer] = []
     if start := None if any(one.operation in BLOCKING for one in asked) else next(starts, None):
         chain = [one for one in follow_chain(case, WhyFound(start)) if not isinstance(one.question, WhyPlanned)]
@@ -430,7 +431,7 @@ def _make_addition(answer: Answer) -> Answer:
 def _keeps_service_down(case: Case, start: Finding, *, is_over: bool = False) -> bool:
     """Return whether a start failed after the loss of another node, in an outage that lasts or `is_over`."""
     lasting = (row for row in case.incident.outages if is_lasting(row) != is_over and row.cause == "node lost")
-    lasting = (row for row in lasting if not is_over or row.began <= (start.at or 0.0) <= (row.ended or 0.0))
+    lasting = (row for row in lasting if not is_over or is_between(start.at, row.began, row.ended))
     is_unrelated = not start.caused_by and start.id != case.incident.root
     return is_unrelated and any(
         row.resource == strip_instance(start.resources[0]) and row.source != start.node for row in lasting

@@ -39,7 +39,7 @@ class Failure:
         self.case, self.store = case, case.store
         self.subject, self.lines, self.has_spoken = question.subject, question.lines, has_spoken or question.has_cause
         self.finding, self.is_operation = self.subject.finding, self.subject.is_operation
-        self.node, self.at, self.operation = self.finding.node, self.finding.at or 0.0, self.finding.operation
+        self.node, self.at, self.operation = self.finding.node, self.finding.at, self.finding.operation
 
     @cached_property
     def events(self) -> list[Event]:

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.times import is_between
 from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.incidents.causes.log_limits import has_service_log
 from pcmklog.incidents.claims import AnyClaim
@@ -108,7 +109,7 @@ def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
     absent = [
         what
         for what, kinds in KERNEL_TROUBLE.items()
-        if not any(subject.since <= (event.ts or 0.0) <= subject.until for event in store.events(*kinds, node=node))
+        if not any(is_between(event.ts, subject.since, subject.until) for event in store.events(*kinds, node=node))
     ]
     if absent:
         faults = " or ".join(filter(None, (", ".join(absent[:-1]), absent[-1])))

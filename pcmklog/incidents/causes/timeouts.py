@@ -38,8 +38,10 @@ def find_timeout(case: Case, failure: Failure) -> Timeout | None:
 
     The CIB may be newer than the failure, so a configured one that was not used up does not count.
     """
-    is_logged = failure.ts is not None and failure.task != "monitor"  # of a monitor only the first run is
-    resource, ended = strip_instance(failure.rsc), failure.ts or 0.0
+    if failure.ts is None:
+        return find_configured_timeout(case, failure, None)
+    is_logged = failure.task != "monitor"  # of a monitor only the first run is
+    resource, ended = strip_instance(failure.rsc), failure.ts
     began = find_beginning(case.store, resource, failure.task, failure.node, ended) if is_logged else None
     configured = find_configured_timeout(case, failure, failure.ts)
     if configured and (began is None or configured.seconds <= ended - began + TIMEOUT_SHORTFALL_S):

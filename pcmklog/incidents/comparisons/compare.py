@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Concluded
@@ -139,7 +140,7 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
 def _find_subject(store: Store, report: IncidentReport, failed: Failed) -> Subject | None:
     """Return the first failed operation or daemon on the failed node; None if a node or a link failed."""
     faults = (one for one in report.findings if one.node == failed.node and one.severity != "info")
-    for finding in sorted(faults, key=lambda one: one.at or 0.0):
+    for finding in sorted(faults, key=lambda one: unknown_first(one.at)):
         if failed.kind == "operation" and is_operation(finding):
             is_same = (strip_instance(finding.resources[0]), finding.operation) == (failed.resource, failed.operation)
         else:

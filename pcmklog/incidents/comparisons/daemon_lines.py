@@ -6,8 +6,10 @@ daemons' records of their own reactions do not count.
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator
+from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import DAY_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.incidents.comparisons.busy_times import find_occasion
@@ -68,10 +70,10 @@ def list_daemon_lines(store: Store, focus: Focus) -> Iterator[tuple[LogLine, Rar
             yield unwrap(first), rarity
         if unwrap(first) is first:  # what an agent printed at that time is read with the other lines
             near |= dict.fromkeys(_list_near_events(shape, focus), (first, rarity))
-    for number, event in sorted(store.known(near).items()):
-        first, rarity = near[number]
+    for event in sorted(keep_dated_events(store.known(near).values()), key=attrgetter("id")):
+        first, rarity = near[event.id]
         place, message = Line(event.source, event.line), event.text.partition(DETAIL)[0]
-        yield LogLine(event.ts or 0.0, first.node, "", place, first.program, event.pid, first.level, message), rarity
+        yield LogLine(event.ts, first.node, "", place, first.program, event.pid, first.level, message), rarity
 
 
 def _list_near_events(shape: DaemonShape, focus: Focus) -> tuple[int, ...]:

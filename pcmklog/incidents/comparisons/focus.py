@@ -8,6 +8,7 @@ from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.common.spans import Span, merge_spans
+from pcmklog.common.times import is_at_or_after, unknown_first
 from pcmklog.common.windows import LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.incidents.failures.harm import Failed
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
@@ -118,7 +119,7 @@ def focus_on_incident(
     failed = dict.fromkeys(strip_instance(name) for finding in chosen for name in finding.resources)
     focus = Focus(
         tuple(ordered),
-        max(incident.recovered or incident.ended or 0.0, ordered[-1].at) + OUTPUT_DELAY_S,
+        max(unknown_first(incident.recovered or incident.ended), ordered[-1].at) + OUTPUT_DELAY_S,
         frozenset((*incident.nodes, *filter(None, (finding.node for finding in lasting)))),
         (*chosen, *lasting),
         tuple(subject for subject in subjects if subject.is_operation or subject.finding.daemon),
@@ -168,10 +169,12 @@ def _list_lasting(
     onset: float, incident: Incident, by_id: Mapping[str, Finding], incidents: Iterable[Incident]
 ) -> list[Finding]:
     """Return the latest faults from before an incident that led to it, or from which the cluster had not recovered."""
-    unmended = (other.root for other in incidents if other.is_open or (other.recovered or other.ended or 0.0) >= onset)
+    unmended = (
+        other.root for other in incidents if other.is_open or is_at_or_after(other.recovered or other.ended, onset)
+    )
     names = {*unmended, *find_with_causes(incident.findings, by_id)} - {*incident.findings}
-    earlier = [by_id[name] for name in names if name in by_id and (by_id[name].at or 0.0) < onset]
-    return sorted(earlier, key=lambda finding: (finding.at or 0.0, finding.id))[-MAX_LASTING:]
+    earlier = [by_id[name] for name in names if name in by_id and unknown_first(by_id[name].at) < onset]
+    return sorted(earlier, key=lambda finding: (unknown_first(finding.at), finding.id))[-MAX_LASTING:]
 
 
 def _locate_outage(outage: Row) -> Moment:

@@ -4,6 +4,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.times import unknown_first
+
 if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState
     from pcmklog.incidents.comparisons.changes.value import RankedChange
@@ -169,4 +171,4 @@ def rank_leads(leads: Iterable[Lead], least: float) -> list[Lead]:
 
 
 def _order(lead: Lead) -> tuple[float, float, str]:
-    return -round(lead.score, 6), lead.at or 0.0, lead.node or ""
+    return -round(lead.score, 6), unknown_first(lead.at), lead.node or ""

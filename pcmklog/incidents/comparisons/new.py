@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import lru_cache
 from math import inf
 
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.incidents.comparisons.busy_times import BOOT_CHATTER_S, find_occasion
 from pcmklog.incidents.comparisons.candidates import Candidate, Candidates, shape_of
@@ -135,7 +136,7 @@ def _join_bursts(leads: Sequence[Lead]) -> list[Lead]:
     joined: list[Lead] = []
     by_second: dict[tuple[str | None, int], list[int]] = {}
     for lead in leads:
-        line, second = _get_line(lead), int(lead.at or 0)
+        line, second = _get_line(lead), int(require_time(lead.at))
         near = (by_second.get((lead.node, at), []) for at in range(second - 2, second + 3))
         places = [place for own in near for place in own[-MAX_COMPARED:]]
         if _is_repeated(line.message, [_get_line(joined[place]).message for place in places]):

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from pcmklog.common.times import is_after, unknown_first
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.comparisons.changes.needs import Relations, rate_relations
 from pcmklog.incidents.comparisons.configuration import RESOURCES, list_cib_parts, list_file_parts
@@ -144,10 +145,11 @@ def _list_findings(store: Store, focus: Focus, relations: Relations, findings: S
     earlier = (
         one
         for one in findings
-        if one.severity != "info" and (one.at or 0.0) <= focus.last_symptom and not one.is_only_quoted
+        if one.severity != "info" and not is_after(one.at, focus.last_symptom) and not one.is_only_quoted
     )
     latest = {
-        (finding.code, finding.node): finding for finding in sorted(earlier, key=lambda finding: finding.at or 0.0)
+        (finding.code, finding.node): finding
+        for finding in sorted(earlier, key=lambda finding: unknown_first(finding.at))
     }
     proofs = [next(iter(finding.evidence), Line(-1, 0)) for finding in latest.values()]
     for finding, proof, lines in zip(latest.values(), proofs, store.evidences(proofs, most=1), strict=True):

@@ -11,6 +11,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import LONGEST_SEARCH_S, OUTPUT_DELAY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.failures.agent_lines import is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, load_vocabulary, read_tied_range
@@ -370,7 +371,7 @@ class Concern:
         """Yield the lines of the time before, if no fault was there, and those of the peers of a daemon or a node."""
         store, subject, node = self._store, self.subject, self._finding.node
         since = subject.since - QUIET_S
-        before = max(subject.since, min(subject.since + SAME_MOMENT_S, self._finding.at or 0.0))
+        before = max(subject.since, min(subject.since + SAME_MOMENT_S, subject.finding.at))
         if not any(since <= at < before for at in self._troubled):  # else the fault may have been there already
             yield from read_lines(store, node, since, subject.since)
         if node and not subject.is_operation:  # an operation may fail on the peers for the same reason
@@ -393,7 +394,7 @@ def list_failed_output(store: Store, finding: Finding, since: float, until: floa
     rows = select_operations(store, OUTPUT, names, until - LONGEST_SEARCH_S, until)
     own = [*store.known([row.event for row in rows if finding.node in (None, row.node)][-MAX_OUTPUT:]).values()]
     usual = {one.fields.get("text") for one in own if finding.operation and is_from_success(store, one)}
-    return sorted(one.id for one in own if (one.ts or 0.0) >= since and one.fields.get("text") not in usual)
+    return sorted(one.id for one in own if is_at_or_after(one.ts, since) and one.fields.get("text") not in usual)
 
 
 def _is_same_text(quotation: str, message: str) -> bool:

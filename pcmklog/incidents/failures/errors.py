@@ -41,7 +41,7 @@ def describe_error(subject: Subject, messages: Iterable[str], at: float | None =
     texts = tuple(filter(None, messages))
     things = dict.fromkeys(thing for text in texts for thing in list_named_things(text))
     reason = next((one.name for text in texts if (one := classify_reason(text))), None)
-    return Error(subject, texts, tuple(things), reason, (subject.finding.at or 0.0) if at is None else at)
+    return Error(subject, texts, tuple(things), reason, subject.finding.at if at is None else at)
 
 
 def is_unanswered(message: str) -> bool:

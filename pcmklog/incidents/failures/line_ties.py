@@ -193,7 +193,7 @@ def find_ties(store: Store, subject: Subject, lines: Sequence[LogLine]) -> TieFi
 
 def find_boot_end(store: Store, subject: Subject) -> float:
     """Return the last event of the boot in which the subject lies, if another boot follows."""
-    node, at = subject.finding.node, subject.finding.at or 0.0
+    node, at = subject.finding.node, subject.finding.at
     boots = (row for row in store.table("boot") if row.node == node and row.last is not None and row.ts > at)
     return float(min((row.last for row in boots), default=inf))
 

@@ -102,7 +102,7 @@ def find_systemd_stop(store: Store, subject: Subject) -> list[Telling]:
         return []
     lines = read_lines(store, finding.node, subject.began, subject.until)
     stops = (line for line in lines if line.program == "systemd" and line.message.startswith("Stopping "))
-    own = [line for line in stops if line.ts + 1 <= (finding.at or 0.0) and find_stems(line.message) & subject.agent]
+    own = [line for line in stops if line.ts + 1 <= finding.at and find_stems(line.message) & subject.agent]
     return [Telling(line, MIN_CAUSE, is_cause=True) for line in own[-1:]]
 
 

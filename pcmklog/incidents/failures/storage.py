@@ -122,7 +122,7 @@ class StorageFailure:
         return any(one.kind == "login" or REPAIR.search(one.subject) for one in done)
 
     def _find_early(self, stack: Stack, *, fits: bool) -> Obstacle | None:
-        failed = self.ended if self.resource else self.subject.finding.at or 0.0
+        failed = self.ended if self.resource else self.subject.finding.at
         if (gap := gaps.find_early_removal(self.store, self.node, stack, failed)) is None:
             return None
         is_shutdown = find_host_shutdown(self.store, self.node, gap.change.ts) is not None

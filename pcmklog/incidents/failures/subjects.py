@@ -7,10 +7,11 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_dated_finding
 from pcmklog.common.windows import FIRST_MONITOR_S, LEAD_UP_S, OUTPUT_DELAY_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.cib_text import read_cib_text
-from pcmklog.model import Finding
+from pcmklog.model import DatedFinding, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import Software, find_software
 from pcmklog.state.replication.stalls import find_first_error
@@ -66,7 +67,7 @@ class Subject:
     node, begin and end of runs of the same operation that succeeded.
     """
 
-    finding: Finding
+    finding: DatedFinding
     since: float
     began: float
     until: float
@@ -98,9 +99,9 @@ def is_operation(finding: Finding) -> bool:
 
 def describe_subject(store: Store, finding: Finding) -> Subject | None:
     """Return the subject for a finding; None if it has no time."""
-    at = finding.at
-    if at is None:
+    if not is_dated_finding(finding):
         return None
+    at = finding.at
     if not is_operation(finding):
         until = min(finding.until or at, at + LEAD_UP_S) if not finding.daemon else at
         return Subject(finding, at - LEAD_UP_S, at - ASSUMED_OPERATION_S, until + OUTPUT_DELAY_S)

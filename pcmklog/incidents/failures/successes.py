@@ -5,12 +5,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import keep_dated_findings
 from pcmklog.common.windows import PROBATION_S, REPORT_RESOLUTION_S
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.harm import Failed, Kind, LastSuccess, Success
 from pcmklog.incidents.failures.subjects import ATTRIBUTE, Subject, find_false_starts, is_operation
 from pcmklog.ingest.files.cib_text import read_cib_text
-from pcmklog.model import Finding, Line
+from pcmklog.model import DatedFinding, Finding, Line
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
@@ -42,7 +43,7 @@ def list_failures(
     results = {event: failure.ts for failure in find_failures(store) for event in failure.events if failure.ts}
 
     def identify(candidates: Iterable[Finding | None]) -> list[Failed]:
-        faults = (one for one in candidates if one and one.at is not None and one.severity != "info")
+        faults = keep_dated_findings(one for one in candidates if one and one.severity != "info")
         return [failed for one in faults if (failed := _identify_failure(one, results))]
 
     others = sorted(identify(findings), key=lambda one: one.at)
@@ -55,9 +56,9 @@ def list_failures(
     return [*by_node.values()]
 
 
-def _identify_failure(finding: Finding, results: Mapping[int, float]) -> Failed | None:
+def _identify_failure(finding: DatedFinding, results: Mapping[int, float]) -> Failed | None:
     """Return what a finding shows to have failed; `results` has the times of failed operations by their events."""
-    node, at = finding.node or next(iter(finding.nodes), ""), finding.at or 0.0
+    node, at = finding.node or next(iter(finding.nodes), ""), finding.at
     if not node:
         return None
     if is_operation(finding):  # the finding may begin earlier, with what led to the failure

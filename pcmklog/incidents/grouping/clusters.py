@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from pcmklog.common.times import unknown_last
 from pcmklog.incidents.grouping.incidents import assign_ids, find_incidents, order_incidents, replace_ids
 from pcmklog.incidents.incident import Incident
 from pcmklog.ingest.identity.cluster_stores import map_event_ids
@@ -57,7 +58,7 @@ def collect_incidents(clusters: Sequence[Cluster]) -> tuple[tuple[Cluster, ...],
 def list_all_findings(clusters: Sequence[Cluster]) -> list[Finding]:
     """Return the findings of all clusters in order of time."""
     found = (one for cluster in clusters for one in cluster.findings)
-    return sorted(found, key=lambda one: (one.at is None, one.at or 0.0, int(one.id[1:])))
+    return sorted(found, key=lambda one: (unknown_last(one.at), int(one.id[1:])))
 
 
 def _map_events(cluster: Cluster) -> Mapping[int, int]:

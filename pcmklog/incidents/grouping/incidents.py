@@ -14,10 +14,11 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.common.windows import SAME_INCIDENT_S
+from pcmklog.common.times import find_latest, is_after, keep_dated_findings, unknown_first
+from pcmklog.common.windows import ROUNDING_S, SAME_INCIDENT_S
 from pcmklog.incidents.findings.effects import find_failed_refencings, get_impact
 from pcmklog.incidents.grouping import joins
-from pcmklog.incidents.grouping.joins import SEPARATE_INCIDENTS_S, STANDING, find_begin, find_end, list_nodes
+from pcmklog.incidents.grouping.joins import SEPARATE_INCIDENTS_S, STANDING, find_begin, find_end, find_span, list_nodes
 from pcmklog.incidents.grouping.outage_owners import (
     Owner,
     add_colocation_stops,
@@ -31,7 +32,7 @@ from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.impact.stuck_nodes import find_lasting_faults
 from pcmklog.incidents.incident import SHARED_FAULT_S, Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, Finding
+from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, DatedFinding, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
@@ -154,8 +155,8 @@ def _list_drafts(group: list[Finding], periods: Periods, history: History) -> li
         return [_Draft(group, periods, history)]
     from pcmklog.incidents.grouping.unrelated import split_unrelated  # noqa: PLC0415 - only for two faults at one time
 
-    first = bisect_left(history.outages, (find_begin(group) or 0.0) - SAME_INCIDENT_S, key=attrgetter("began"))
-    last = bisect_right(history.outages, (find_end(group) or 0.0) + SHARED_FAULT_S, key=attrgetter("began"))
+    first = bisect_left(history.outages, unknown_first(find_begin(group)) - SAME_INCIDENT_S, key=attrgetter("began"))
+    last = bisect_right(history.outages, unknown_first(find_end(group)) + SHARED_FAULT_S, key=attrgetter("began"))
     parts = [*split_unrelated(group, history.outages[first:last], history.load_ties)]
     beside = frozenset(name for _, confined in parts for name in confined)
     return [_Draft(findings, periods, history, confined, beside) for findings, confined in parts]
@@ -173,8 +174,9 @@ class _Draft:
         beside: frozenset[str] = frozenset(),
     ) -> None:
         self._findings, self._history, self._confined, self._beside = findings, history, confined, beside
-        faults = [one for one in findings if one.at is not None and one.severity != "info"]
-        began, ended, self._last = find_begin(faults) or 0.0, find_end(faults) or 0.0, max(map(_date_last_harm, faults))
+        faults = keep_dated_findings(one for one in findings if one.severity != "info")
+        began, ended = find_span(faults)
+        self._last = max(map(_date_last_harm, faults))
         recovered = history.disruptions.find_recovery(self._last, self._is_own).at
         over = min(periods.find_end(ended), inf if recovered is None else max(recovered, ended))
         self.owner = Owner(faults, began, ended, over, confined)
@@ -200,8 +202,8 @@ class _Draft:
         recovery = judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
         hung = (one for one in owner.faults if one.code in causes.load_graph().lasting and one.severity != "warning")
         if owner.faults and all(map(causes.is_late_start, owner.faults)) and not (outages or recovery.fact.is_no):
-            recovery = Recovery(Fact.yes(), max(one.until or 0.0 for one in owner.faults))
-        is_outlasted = not outages and any((one.until or 0.0) > (recovery.at or inf) + RELAPSE_S for one in hung)
+            recovery = Recovery(Fact.yes(), find_latest(*(one.until for one in owner.faults)))
+        is_outlasted = not outages and any(is_after(one.until, (recovery.at or inf) + RELAPSE_S) for one in hung)
         return replace(incident, recovery=Recovery() if is_outlasted else recovery)
 
     def _list_ends(self, incident: Incident) -> list[float | None]:
@@ -237,10 +239,10 @@ class _Draft:
         return False
 
 
-def _date_last_harm(fault: Finding) -> float:
+def _date_last_harm(fault: DatedFinding) -> float:
     """Return when a fault last did harm: the end of a state, or of a warning that is repeated, does none."""
     is_state = fault.code in causes.load_graph().unbroken or fault.severity == "warning"
-    return (None if is_state else fault.until) or fault.at or 0.0
+    return (None if is_state else fault.until) or fault.at
 
 
 def _is_aside(group: Iterable[Finding]) -> bool:
@@ -269,7 +271,7 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
             -SEVERITIES.index(one.severity),
             is_mere_state,
             is_over and bool(bans) and not one.outages,
-            -(one.began or 0.0),
+            -unknown_first(one.began),
         )
 
     ordered = put_fault_before_shutdown(sorted(incidents, key=rank), findings)
@@ -329,7 +331,7 @@ def assign_ids(findings: Sequence[Finding], told: Sequence[Incident]) -> dict[st
     """Return a new id for each finding: by incident, then the rest, the gravest first."""
     place = dict.fromkeys(name for incident in told for name in incident.findings)
     rest = [finding for finding in findings if finding.id not in place]
-    rest.sort(key=lambda f: (-SEVERITIES.index(f.severity or "info"), f.at or 0.0))
+    rest.sort(key=lambda f: (-SEVERITIES.index(f.severity or "info"), unknown_first(f.at)))
     return {name: f"f{at}" for at, name in enumerate((*place, *(finding.id for finding in rest)), 1)}
 
 
@@ -345,7 +347,7 @@ def _build_incident(group: Sequence[Finding], history: History, outages: tuple[O
 
     def rank(finding: Finding) -> tuple[int, int, float, bool]:
         severity = SEVERITIES.index(finding.severity or "info")
-        return -severity, get_impact(finding.code).rank, finding.at or 0.0, history.is_about_devices(finding)
+        return -severity, get_impact(finding.code).rank, unknown_first(finding.at), history.is_about_devices(finding)
 
     candidates = group if outages and not has_mismatch else _without_last_word(group)
     headline = min(sorted(candidates, key=causes.make_sort_key), key=rank)
@@ -377,13 +379,13 @@ def _find_fault_of_survivor(fencing: Finding, group: Sequence[Finding]) -> Findi
     if fencing.code not in causes.load_graph().fencings or fencing.caused_by or fencing.at is None:
         return None
     faults = (f for f in group if f.code in causes.load_graph().of_machine and f.severity in ("error", "critical"))
-    later = (f for f in faults if not f.caused_by and f.node not in (None, fencing.node) and (f.at or 0) > fencing.at)
+    later = (f for f in faults if not f.caused_by and f.node not in (None, fencing.node) and is_after(f.at, fencing.at))
     return min(later, key=causes.make_sort_key, default=None)
 
 
 def _without_last_word(group: Sequence[Finding]) -> Sequence[Finding]:
     """Leave out a state that only ends the story of a wrong setting: it has no cause and no effect, and came last."""
-    last = max(group, key=lambda f: f.at or 0.0)
+    last = max(group, key=lambda f: unknown_first(f.at))
     led = {cause for f in group for cause in f.caused_by}
     is_loose = last.code in causes.load_graph().closing and not last.caused_by and last.id not in led
     has_story = any(causes.is_setting(f) and f.id in led and f.severity != "warning" for f in group)
@@ -398,8 +400,8 @@ def _choose_root(headline: Finding, by_id: Mapping[str, Finding]) -> Finding:
     """
     end = causes.find_origin(headline, by_id)
     inside = [f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in by_id.values()]
-    latest = inf if headline.at is None else headline.at + causes.STAMP_SLACK
-    roots = [by_id[f.id] for f in causes.find_roots(inside) if f.id == end.id or (f.at or 0.0) <= latest]
+    latest = inf if headline.at is None else headline.at + ROUNDING_S
+    roots = [by_id[f.id] for f in causes.find_roots(inside) if f.id == end.id or not is_after(f.at, latest)]
     if causes.is_seldom_root(end):
         return roots[0]
     is_alone = end is headline and not causes.is_from_outside(end)

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import are_near, is_between, require_time, unknown_first
 from pcmklog.common.windows import SAME_INCIDENT_S
 from pcmklog.incidents.findings.effects import get_impact
 from pcmklog.incidents.grouping.outage_owners import list_halts
@@ -97,9 +98,9 @@ def _merge_trees(trees: list[list[Finding]], periods: Periods, disruptions: Disr
     current: list[_Group] = []
     done: list[_Group] = []
     for tree in sort_dated(trees):
-        begin, alike = find_begin(tree) or 0.0, _first_faults(tree)
+        (begin, end), alike = find_span(tree), _first_faults(tree)
         period, own = periods.locate(begin), {periods.locate(f.at) for f in tree if f.at is not None}
-        whole = _Group(tree, find_end(tree) or 0.0, list_nodes(tree), own)
+        whole = _Group(tree, end, list_nodes(tree), own)
         is_deliberate = any(f.variant in causes.load_graph().deliberate and not f.caused_by for f in tree)
         still = []
         for group in current:
@@ -121,7 +122,9 @@ def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
     """Add what undated status output says of a node to its latest incident; of resources, only to one about them."""
     dated = [group for group in groups if find_begin(group) is not None and not _is_remark(group)]
     latest = {
-        node: group for group in sorted(dated, key=lambda one: find_end(one) or 0.0) for node in list_nodes(group)
+        node: group
+        for group in sorted(dated, key=lambda one: unknown_first(find_end(one)))
+        for node in list_nodes(group)
     }
     failed = {(one.node, name): group for group in dated for one in group if one.operation for name in one.resources}
     kept = []
@@ -192,14 +195,19 @@ def _first_faults(tree: Iterable[Finding]) -> set[tuple[str, str]]:
 def _began_alike(faults: set[tuple[str, str]], begin: float, group: Iterable[Finding]) -> bool:
     """Return whether another node had the same fault, or any of the same resource, within seconds."""
     return bool(faults) and not faults.isdisjoint(
-        _first_faults(f for f in group if abs((f.at or 0) - begin) <= SHARED_FAULT_S)
+        _first_faults(f for f in group if are_near(f.at, begin, SHARED_FAULT_S))
     )
 
 
 def sort_dated(groups: Iterable[list[Finding]]) -> list[list[Finding]]:
     """Return the groups that have a time and are more than remarks, the earliest first."""
     dated = (group for group in groups if find_begin(group) is not None and not _is_remark(group))
-    return sorted(dated, key=lambda group: find_begin(group) or 0.0)
+    return sorted(dated, key=lambda group: unknown_first(find_begin(group)))
+
+
+def find_span(group: Sequence[Finding]) -> tuple[float, float]:
+    """Return when the first fault began and when the last one ended; at least one must have a time."""
+    return require_time(find_begin(group)), require_time(find_end(group))
 
 
 def find_begin(group: Iterable[Finding]) -> float | None:
@@ -250,6 +258,6 @@ def _is_shown_absence(finding: Finding) -> bool:
 
 def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool:
     """Return whether findings only say that status output lacked a node, while the `other` had no quorum."""
-    at = find_begin(group) or 0.0
-    is_halted = any(since <= at <= until + SAME_INCIDENT_S for since, until in list_halts(other))
+    at = find_begin(group)
+    is_halted = any(is_between(at, since, until + SAME_INCIDENT_S) for since, until in list_halts(other))
     return is_halted and all(map(_is_shown_absence, group))

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pcmklog.common.windows import ELECTION_S, SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
-from pcmklog.model import GRAVE, Finding
+from pcmklog.model import GRAVE, DatedFinding, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.nodes.away import list_nodes_away
@@ -35,7 +35,7 @@ class Owner(NamedTuple):
     One that is `confined` to some resources takes the outages of no others.
     """
 
-    faults: Sequence[Finding]
+    faults: Sequence[DatedFinding]
     began: float
     ended: float
     over: float
@@ -172,7 +172,7 @@ class _Assignment:
         """Claim the outages of the resources that a fault names, also those that began with a clean stop."""
         members = {group: {row.resource for row in rows} for group, rows in self._by_group.items()}
         for fault, place in self._faults:
-            since, until = fault.at or 0.0, (fault.until or fault.at or 0.0) + REACTION_S
+            since, until = fault.at, (fault.until or fault.at) + REACTION_S
             names = {member for name in fault.resources for member in members.get(name, [strip_instance(name)])}
             for name in sorted(names):
                 under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
@@ -306,9 +306,9 @@ def _select(outages: Sequence[Outage], since: float, until: float, earlier: int 
     return outages[max(0, first - earlier) : bisect_right(outages, until, key=attrgetter("began"))]
 
 
-def _is_about(finding: Finding, outage: Outage) -> bool:
+def _is_about(finding: DatedFinding, outage: Outage) -> bool:
     """Return whether a finding that names a resource is about this outage, which had begun by then."""
-    at = finding.at or 0.0
+    at = finding.at
     # A probe may fail for a resource that was stopped on purpose long ago; a start may take long to fail.
     is_recent = outage.began >= at - SLOW_REACTION_S or (outage.requested or inf) - outage.began <= SLOW_REACTION_S
     return bool(at - SAME_MOMENT_S <= coalesce(outage.ended, inf) and (not finding.operation or is_recent))

@@ -66,7 +66,9 @@ def _may_follow(
     if FENCING in service and any(get_impact(one.code).blocks_recovery for one in others):
         return True
     own = (
-        row for row in outages if row.resource in service and row.cause == "failed" and row.covers(failure.at or 0.0)
+        row
+        for row in outages
+        if row.resource in service and row.cause == "failed" and failure.at is not None and row.covers(failure.at)
     )
     alive = min((coalesce(row.earliest, -inf) for row in own), default=-inf)
     outages = [row for row in outages if coalesce(row.ended, inf) > alive - SEPARATE_FAILURE_S]

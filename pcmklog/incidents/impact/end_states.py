@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import REBOOT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
@@ -162,7 +163,7 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     if state.state not in ("down", "booted") or state.absence is None or not is_excerpt(store):
         return False
     extent = find_coverage(store).find_extent()
-    return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < REBOOT_S
+    return extent is not None and extent[1] - max(state.absence.left, unknown_first(state.absence.fenced)) < REBOOT_S
 
 
 def _has_just_booted(store: Store, state: NodeState) -> bool:

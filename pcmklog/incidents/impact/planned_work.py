@@ -4,6 +4,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from operator import attrgetter
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.grades import ACTS
@@ -26,7 +27,9 @@ PLANNED_MOVE_S = 60.0  # a planned move that takes longer is not routine
 
 def list_absences_at_begin(store: Store, incident: Incident) -> list[Absence]:
     """Return the absences of its nodes in or right after which an incident began."""
-    began, nodes = incident.began or 0.0, {*incident.nodes, *(row.source for row in incident.outages)}
+    if incident.began is None:
+        return []
+    began, nodes = incident.began, {*incident.nodes, *(row.source for row in incident.outages)}
     near = (
         one
         for one in read_absences(store)
@@ -41,7 +44,7 @@ def _wait_for_pacemaker(store: Store, absence: Absence, incident: Incident) -> A
     if not (absence.is_planned and absence.rejoined and incident.recovered) or absence in incident.absences:
         return absence
     run = find_last_run(store, absence.node, MCP, incident.recovered + 1)
-    is_late = run and run.began and run.began > absence.rejoined >= (incident.began or 0.0)
+    is_late = run and run.began and run.began > absence.rejoined >= unknown_first(incident.began)
     return absence._replace(rejoined=run.began) if run and is_late else absence
 
 
@@ -57,7 +60,9 @@ def was_started_by_hand(store: Store, absence: Absence, failed: float | None) ->
 
 def list_orderly_moves(store: Store, incident: Incident, node: str | None, claims: Sequence[AnyClaim]) -> list[Outage]:
     """Return the moves that led into an incident on a `node`, by a shutdown or a barrier, or beside its own stops."""
-    began, outages = incident.began or 0.0, list_outages(store)
+    if incident.began is None:
+        return []
+    began, outages = incident.began, list_outages(store)
     first = bisect_left(outages, began - PLANNED_RESTART_S, key=attrgetter("began"))
     last = bisect_right(outages, began + GROUP_STOP_S, key=attrgetter("began"))
     if not (moves := [row for row in outages[first:last] if _is_orderly(row) and row not in incident.outages]):

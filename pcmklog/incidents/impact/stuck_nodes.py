@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.times import is_after, require_time, unknown_first
 from pcmklog.common.windows import DYING_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
@@ -52,12 +53,12 @@ def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> I
         yield from (one for one in own if one.code in (*graph.fatal_stops, *graph.respawns) and _get_end(one) >= began)
         yield from (one for one in own if one.code.startswith(graph.of_stack) and _is_of_new_start(store, one, since))
     elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
-        yield from (one for one in own if (one.at or 0.0) > absence.left)  # it went away, and failed to come back
+        yield from (one for one in own if is_after(one.at, absence.left))  # it went away, and failed to come back
 
 
 def _is_of_new_start(store: Store, fault: Finding, stopped: float) -> bool:
     has_failed = fault.code in load_graph().late_starts or find_failed_start(store, fault.node or "", stopped)
-    return bool(has_failed) and (fault.at or 0.0) > stopped
+    return bool(has_failed) and is_after(fault.at, stopped)
 
 
 def is_given_up(store: Store, finding: Finding) -> bool:
@@ -94,8 +95,8 @@ def has_aborted(store: Store, finding: Finding) -> bool:
     """Return whether the parent of the daemons has aborted, and was not started since."""
     role = daemons.get_role(finding.daemon) if finding.extra.get("aborted") else None
     run = find_last_run(store, finding.node or "", role, inf) if role else None
-    return run is not None and (run.began or -inf) <= _get_end(finding) + 1
+    return run is not None and not is_after(run.began, unknown_first(finding.until or finding.at) + 1)
 
 
 def _get_end(finding: Finding) -> float:
-    return finding.until or finding.at or 0.0
+    return require_time(finding.until or finding.at)

@@ -44,7 +44,7 @@ def map_vain_cleanups(store: Store, findings: Sequence[Finding]) -> dict[str, fl
             continue
         for command in read_typed_commands(store, min(times), max(times), None):
             if clears_failure(command.subject, {*list_cleanup_names(store, resource), node}):
-                cleanups[resource] = max(command.ts, cleanups.get(resource, 0.0))
+                cleanups[resource] = max(command.ts, cleanups.get(resource, -inf))
     return cleanups
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.times import is_after, is_at_or_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.catalogue import get_step
@@ -188,7 +189,7 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         " repaired=yes" if report.main_cause and report.main_cause.repair and not has_several_harms(report) else ""
     )
     for name in (name for name in known if not placement.cib.resources[name].is_fence_device):
-        failures = [one for one in roots if one.resource == name and one.kind in FAILED and (one.at or 0.0) <= over]
+        failures = [one for one in roots if one.resource == name and one.kind in FAILED and not is_after(one.at, over)]
         # The failures of a node that has left are forgotten when it joins.
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
         failures = [one for one in failures if not _was_erased(store, one)]
@@ -213,7 +214,7 @@ def _was_erased(store: Store, failure: Reason) -> bool:
     if has_booted(store, failure.node, failure.at or inf):
         return True
     own = (row for row in read_fencings(store) if row.target == failure.node and row.is_done)
-    return any((row.ended or 0.0) >= (failure.at or inf) - SAME_MOMENT_S for row in own)
+    return any(is_at_or_after(row.ended, (failure.at or inf) - SAME_MOMENT_S) for row in own)
 
 
 def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Harm]:
@@ -241,5 +242,5 @@ def _load_current_placement(store: Store) -> Placement | None:
     newest = find_input(store)
     if newest is None or newest.ts is None or not newest.has_status:
         return None
-    is_outdated = any((event.ts or 0.0) > newest.ts + SAME_MOMENT_S for event in store.events("transition.calculated"))
+    is_outdated = any(is_after(event.ts, newest.ts + SAME_MOMENT_S) for event in store.events("transition.calculated"))
     return None if is_outdated else load_placement(store, newest.source)

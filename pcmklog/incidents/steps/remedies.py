@@ -202,7 +202,9 @@ def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
     resource = strip_instance(blocked[0].resources[0])
 
     def has_run(failure: Finding, node: str | None) -> bool:
-        span = nextafter(failure.until or failure.at or 0.0, inf), inf
+        if (failed := failure.until or failure.at) is None:  # no start is known to be later
+            return False
+        span = nextafter(failed, inf), inf
         return judge_restart(read_service_history(store), resource, span, failure.operation, node).fact.is_yes
 
     names = list_cleanup_names(store, resource)

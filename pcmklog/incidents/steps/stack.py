@@ -118,7 +118,8 @@ def _is_running_since(store: Store, finding: Finding) -> bool:
 def _are_in_the_way(store: Store, orphans: Finding) -> bool:
     """Return whether daemons without a parent may still run, in a release that does not adopt them."""
     is_old = detect_environment(store, orphans).satisfies(WITHOUT_ADOPTION)
-    return bool(is_old) and not has_pacemaker_started(store, orphans.node, (orphans.at or 0.0) + 1)
+    is_replaced = orphans.at is not None and has_pacemaker_started(store, orphans.node, orphans.at + 1)
+    return bool(is_old) and not is_replaced
 
 
 def _find_blocking_stop(store: Store, report: IncidentReport) -> Finding | None:

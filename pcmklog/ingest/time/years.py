@@ -76,6 +76,7 @@ with failure as (
   select source, local,
     try_strptime(regexp_extract(fields->>'at', '\w+ +\d+ [\d:]+ \d{4}'), '%b %d %H:%M:%S %Y') as named
   from raw_event where kind in ('resource.failure_recorded', 'resource.unrecoverable') and year < 1000
+    and local is not null
 )
 select s.node, epoch(max(named)) as named, arg_max(local, (named, local)) as local
 from failure join source s on s.id = failure.source

@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.ingest.shapes.records import match_header
@@ -80,7 +81,9 @@ def _select_nearest(commands: Sequence[FoldedEntry], at: float) -> Sequence[Fold
 def _find_first_failure(findings: Sequence[Finding]) -> Finding | None:
     """Return the earliest failure.  A wait comes last, because it is dated by its beginning."""
     failures = (finding for finding in findings if finding.at is not None and finding.severity != "info")
-    return min(failures, key=lambda finding: (finding.code in load_graph().lasting, finding.at or 0.0), default=None)
+    return min(
+        failures, key=lambda finding: (finding.code in load_graph().lasting, unknown_first(finding.at)), default=None
+    )
 
 
 def _write_entries(store: Store, entries: Sequence[FoldedEntry]) -> list[UnrankedRow]:

@@ -14,7 +14,7 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.model import Finding
+from pcmklog.model import DatedFinding, Finding
 from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
@@ -48,7 +48,7 @@ TOPICS = {"startup": "32", "shutdown": "36", "membership": "1", "quorum": "1", "
 FINDING = {"critical": "1;31", "error": "31", "warning": "33", "info": "36"}
 ANSI = compile_lazily("\x1b\\[[0-9;]*m")
 HEAD, QUIET = "1", "2"
-Rows = list[TimelineEntry | Finding]
+Rows = list[TimelineEntry | DatedFinding]
 
 
 def render(timeline: Timeline, *, colour: bool = False, width: int = 160, brief: bool = False) -> str:
@@ -86,7 +86,7 @@ class _Page:
                 yield shorten_to_width(f"clock of {flatten_text(clock.node)}: {said}", self.width)
         yield ""
         if self.brief and (grave := _gravest(line.findings)):
-            yield from (self._finding(finding.at or 0.0, finding) for finding in grave)
+            yield from (self._finding(finding.at, finding) for finding in grave)
             if line.until - line.since > CLOSE_UP_S:
                 yield self._in(f"{'':{TIME}} Look closer with --around {grave[0].id}.", QUIET)
             yield ""
@@ -195,13 +195,13 @@ class _Page:
         return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
 
 
-def _gravest(findings: Sequence[Finding]) -> list[Finding]:
+def _gravest(findings: Sequence[DatedFinding]) -> list[DatedFinding]:
     """The first findings of the worst severity, but for remarks."""
     worst = next((name for name in ("critical", "error", "warning") if any(f.severity == name for f in findings)), "")
     return [finding for finding in findings if finding.severity == worst][:FIRST]
 
 
-def _stands_out(row: TimelineEntry | Finding) -> bool:
+def _stands_out(row: TimelineEntry | DatedFinding) -> bool:
     """Whether a row is shown by itself where routine events are counted."""
     return isinstance(row, Finding) or row.severity >= ERROR or row.kind == CHANGED or row.kind in load_topics()
 
@@ -253,8 +253,8 @@ def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
         yield row[0].ts, [*row]
 
 
-def _at(row: TimelineEntry | Finding) -> float:
-    return row.ts if isinstance(row, TimelineEntry) else row.at or 0.0
+def _at(row: TimelineEntry | DatedFinding) -> float:
+    return row.ts if isinstance(row, TimelineEntry) else row.at
 
 
 def _bar(state: ConditionChange | None) -> str:

@@ -14,7 +14,8 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
 
-from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.common.times import keep_dated_findings
+from pcmklog.model import DatedFinding, Finding, Line, PcmklogError
 from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
 from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import load_topics
@@ -108,7 +109,7 @@ class Timeline:
     since: float
     until: float
     entries: tuple[TimelineEntry, ...]
-    findings: tuple[Finding, ...]
+    findings: tuple[DatedFinding, ...]
     states: dict[str, list[ConditionChange]] = field(default_factory=dict)
     clocks: tuple[Row, ...] = ()
     left_out: int = 0  # events below the severity that is shown
@@ -153,7 +154,7 @@ def build_timeline(
         since,
         until,
         tuple(_make_entry(row, *changes.get(row[0], ("", ""))) for row in rows),
-        tuple(f for f in named if plain and _concerns(f, nodes, since, until)),
+        tuple(f for f in keep_dated_findings(named) if plain and _concerns(f, nodes, since, until)),
         _list_condition_changes(store, nodes),
         tuple(store.rows("select * from clock order by node")),
         chosen.shape[0] - sum(row[-2] for row in rows),

@@ -5,7 +5,7 @@ import io
 import json
 from typing import Any
 
-from pcmklog.model import Finding
+from pcmklog.model import DatedFinding, Finding
 from pcmklog.query.timeline.entries import Timeline, TimelineEntry
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text
 from pcmklog.words import Zone, format_iso, local
@@ -51,7 +51,7 @@ def render_markdown(timeline: Timeline) -> str:
     """Render a timeline as a Markdown table with a column for each node."""
     head = [f"time ({timeline.zone.name})", *(_md(node) for node in timeline.nodes)]
     lines = [f"# {_md(timeline.bundle)}", "", _md_row(head), _md_row(["---"] * len(head))]
-    every: list[TimelineEntry | Finding] = [*timeline.findings, *timeline.entries]
+    every: list[TimelineEntry | DatedFinding] = [*timeline.findings, *timeline.entries]
     for row in sorted(every, key=_at):
         said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row, timeline.zone)
         column = timeline.nodes.index(row.node) if row.node in timeline.nodes else 0
@@ -61,8 +61,8 @@ def render_markdown(timeline: Timeline) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _at(row: TimelineEntry | Finding) -> float:
-    return row.ts if isinstance(row, TimelineEntry) else row.at or 0.0
+def _at(row: TimelineEntry | DatedFinding) -> float:
+    return row.ts if isinstance(row, TimelineEntry) else row.at
 
 
 def _row(entry: TimelineEntry) -> dict[str, Any]:

@@ -4,6 +4,7 @@ from collections.abc import Collection, Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.times import is_after
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
@@ -212,7 +213,9 @@ def _list_findings(
 ) -> list[Json]:
     """Return the last findings about a resource or node, with those that caused them."""
     own = [each for each in findings if names.intersection(each.resources) or (node and each.node == node)]
-    own = [each for each in own if each.severity != "info" and (ts is None or (each.at or 0) <= ts)][-MAX_FINDINGS:]
+    own = [each for each in own if each.severity != "info" and (ts is None or not is_after(each.at, ts))][
+        -MAX_FINDINGS:
+    ]
     ids = {name for each in own for name in (each.id, *each.caused_by)}
     return [
         {"id": each.id, "code": each.code, "time": format_time(each.at, store.zone), "title": each.title}

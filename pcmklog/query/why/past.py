@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.times import are_near, is_after, is_at_or_after, require_time, unknown_first
 from pcmklog.incidents.impact.decisions import select_decisions
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
@@ -51,11 +52,11 @@ def explain_past(answer: Json, store: Store, units: Collection[str] | None, node
     if not planned and units:
         departures = [*_compare_inputs(store, units, until)]
     fencings = [row for row in store.table("fencing") if units is None or node] if store.has("fencing") else []
-    fencings = [row for row in fencings if node in (None, row.target) and _get_start(row) <= until]
+    fencings = [row for row in fencings if node in (None, row.target) and not is_after(_get_start(row), until)]
     if node:  # what left a node must not push its fencing out of the list
         departures = departures[max(len(departures) + min(len(fencings), MAX_EVENTS) - MAX_EVENTS, 0) :]
     times = [(_get_start(row), row) for row in fencings] + [(each.ts, each) for each in departures]
-    times.sort(key=lambda pair: pair[0])
+    times.sort(key=lambda pair: unknown_first(pair[0]))
     answer["events"] = [
         _explain_departure(store, each) if isinstance(each, Departure) else _explain_fencing(store, each, planned)
         for _, each in times[-MAX_EVENTS:]
@@ -66,8 +67,9 @@ def explain_past(answer: Json, store: Store, units: Collection[str] | None, node
         )
 
 
-def _get_start(fencing: Row) -> float:
-    return float(fencing.wanted or fencing.tried or fencing.ended or 0)
+def _get_start(fencing: Row) -> float | None:
+    start: float | None = fencing.wanted or fencing.tried or fencing.ended
+    return start
 
 
 def _list_plans(store: Store) -> list[Plan]:
@@ -98,9 +100,9 @@ def _compare_inputs(store: Store, units: Collection[str], until: float) -> Itera
     inputs = [each for each in list_inputs(store) if each.kind == SCHEDULER_INPUT and each.ts and each.ts <= until]
     for later, earlier in pairwise(reversed(inputs[-MAX_COMPARED:])):
         after, before = load_placement(store, later.source), load_placement(store, earlier.source)
-        moves = [*_compare_states(before, after, units, earlier.ts or 0)] if before and after else []
+        moves = [*_compare_states(before, after, units, require_time(earlier.ts))] if before and after else []
         if moves:
-            yield Departure(earlier.ts or 0, moves, earlier.source)
+            yield Departure(require_time(earlier.ts), moves, earlier.source)
             return
 
 
@@ -126,9 +128,9 @@ def _describe_moves(moves: Sequence[Move]) -> str:
     return ", and to ".join(f"{action} {join_in_order(each)}{place}" for (action, place), each in names.items())
 
 
-def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | None) -> Json:
+def _make_event(store: Store, ts: float | None, kind: str, summary: str, plan: Plan | None) -> Json:
     return {
-        "time": format_time(ts or None, store.zone),
+        "time": format_time(ts, store.zone),
         "kind": kind,
         "summary": summary,
         "transition": plan.name if plan else None,
@@ -236,7 +238,7 @@ class _Causes:
 def _find_fencing_input(store: Store, target: str, ts: float, plan: Plan | None) -> Placement | None:
     """Return the input in which a node is unclean: that of the plan, or else the one of that moment."""
     nearest = find_input(store, ts + 1)
-    source = nearest.source if nearest and ts - (nearest.ts or 0) <= REPLANNED_S else None
+    source = nearest.source if nearest and is_at_or_after(nearest.ts, ts - REPLANNED_S) else None
     source = plan.source if plan and plan.source is not None else source
     placement = None if source is None else load_placement(store, source)
     node = placement.nodes.get(target) if placement else None
@@ -246,7 +248,7 @@ def _find_fencing_input(store: Store, target: str, ts: float, plan: Plan | None)
 def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     ts = _get_start(row)
     fence = "fence", row.target
-    near = (plan for plan in planned if abs(plan.ts - ts) <= REPLANNED_S)
+    near = (plan for plan in planned if are_near(plan.ts, ts, REPLANNED_S))
     plan = next((plan for plan in near if any((each.verb, each.subject) == fence for each in plan.actions)), None)
     asked = (
         f", asked for by {row.client or 'a client'} on {row.origin}" if row.origin and not (plan or row.reason) else ""
@@ -255,7 +257,7 @@ def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     event = _make_event(store, ts, "fence", summary, plan)
     event["names"] = [row.target]
     event["logged"] = event["logged"] or [text for text in (row.reason, row.said) if text]
-    placement = _find_fencing_input(store, row.target, ts, plan)
+    placement = None if ts is None else _find_fencing_input(store, row.target, ts, plan)
     if placement is None:
         return event | {"note": NO_INPUT if plan or row.reason else "No scheduler in these logs planned it."}
     failed = [unit for unit, state in placement.resources.items() if row.target in state.failed_on]

@@ -111,7 +111,7 @@ def _awaits_logs(store: Store, case: Section, absent: Collection[str]) -> bool:
 
 def _get_scope(request: Request) -> Scope:
     assert isinstance(request, LogRequest)
-    seconds = None if request.since is None else (int(request.since), int(request.until or 0))
+    seconds = None if request.since is None or request.until is None else (int(request.since), int(request.until))
     return request.nodes if request.names_all_nodes else (), seconds
 
 

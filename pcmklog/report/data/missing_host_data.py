@@ -6,6 +6,7 @@ cut long logs, and do not follow the parameters of a resource.
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.times import is_after
 from pcmklog.incidents.causes.configuration import CONFIGURATION_FILE, has_configuration
 from pcmklog.incidents.causes.ruled_out import lacks_logs
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
@@ -113,7 +114,7 @@ def _list_hosts(store: Store, fault: Finding) -> list[str]:
     resource = strip_instance(fault.resources[0])
     runs = (run for run in reversed(list_runs(store)) if run.resource == resource)
     # The stop that follows a failed start also shows as a run, without a begin.
-    return [*dict.fromkeys(run.node for run in runs if run.since or run.first_seen < (fault.at or 0.0))]
+    return [*dict.fromkeys(run.node for run in runs if run.since or is_after(fault.at, run.first_seen))]
 
 
 def _choose_collector(store: Store, node: str) -> str | None:

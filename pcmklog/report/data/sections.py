@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 
+from pcmklog.common.times import unknown_last
 from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
@@ -46,7 +47,7 @@ def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:
     """Return the report keys `state`, `invariants`, `fencing`, `operations` and `questions`."""
     nodes, more_nodes = list_node_cases(store)
     resources, more_resources = explain_failed_operations(store)
-    cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))
+    cases = sorted([*nodes, *resources], key=lambda case: (unknown_last(case.ts), case.kind))
     prove = _prover(store, cases)
     states = sort_rows((row for row in store.table("state") if row.proof is not None), "node", "aspect")
     places = store.places(row.proof for row in states[:MOST_STATES])

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from operator import attrgetter
 
+from pcmklog.common.times import unknown_first
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.impact.downtime import measure_downtime
@@ -37,7 +38,7 @@ def list_services(store: Store, reports: Sequence[IncidentReport] = ()) -> list[
     """
     own = _list_outage_records(store, reports)
     waits, outages = split_outages(store, own), group_rows(own, "resource")
-    runs = group_rows(sorted(list_runs(store), key=lambda run: run.since or 0.0), "resource")
+    runs = group_rows(sorted(list_runs(store), key=lambda run: unknown_first(run.since)), "resource")
     found = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
     rows = sorted(found, key=lambda row: (-sum_known_downtime(outages[row.resource]), row.resource))[:MAX_SERVICES]
     proofs = store.evidences([row.event or -1 for row in rows], most=1)

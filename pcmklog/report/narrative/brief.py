@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.grades import is_symptom
@@ -113,7 +114,7 @@ def _find_earliest_failure(case: IncidentContext) -> Finding:
     named = case.first_failure
     failures = (one for one in case.report.findings if one in case.path or one.severity != "info")
     dated = (one for one in failures if one.at is not None and _is_moment(one))
-    earliest = min(dated, key=lambda one: one.at or 0.0, default=named)
+    earliest = min(dated, key=lambda one: unknown_first(one.at), default=named)
     is_earlier = coalesce(earliest.at, inf) < coalesce(named.at, inf) - ROUNDING_S
     by_id = {finding.id: finding for finding in case.report.findings}
     is_ancestor = any(one is earliest for one in list_ancestors(named, by_id))

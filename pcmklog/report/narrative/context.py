@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from math import inf
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import ORDER_STEP_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
@@ -80,7 +81,7 @@ class IncidentContext:
     @cached_property
     def fencings(self) -> list[Finding]:
         """The findings about nodes that the cluster fenced, or was about to fence."""
-        return sorted(self.select_findings(load_graph().fencings), key=lambda finding: finding.at or 0.0)
+        return sorted(self.select_findings(load_graph().fencings), key=lambda finding: unknown_first(finding.at))
 
     @cached_property
     def entries(self) -> list[Entry]:

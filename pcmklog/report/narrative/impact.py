@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import find_latest, is_after, unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.observed import (
@@ -55,11 +56,13 @@ def _describe_cut_operations(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long a stop had run when its node was fenced, and how long that stop took when it last worked."""
     members = (member for claim in case.main_outages for member in claim.outage.members if is_stop_unfinished(member))
     for outage in [*members][:1]:
+        if outage.fenced is None:
+            return
         spans = (span for span in list_operation_spans(case.store) if span.began is not None and span.task == "stop")
-        own = [span for span in spans if span.name == outage.resource and span.first <= (outage.fenced or 0.0)]
+        own = [span for span in spans if span.name == outage.resource and span.first <= outage.fenced]
         if not own or own[-1].ended is not None or own[-1].node != outage.source:
             return
-        seconds = count_seconds(own[-1].first, outage.fenced or 0.0)
+        seconds = count_seconds(own[-1].first, outage.fenced)
         good = [span.seconds for span in own if span.outcome == "ok"]
         if good and good[-1] > seconds and spell_duration(good[-1]) != spell_duration(seconds):
             template = "The fencing came <cut> after the stop of `<name>` had begun. Its last clean stop took <whole>"
@@ -198,7 +201,7 @@ def _describe_staggered(claims: Sequence[ServiceDown], dating: _Dating) -> Prose
     clauses = [compose(f"<services> {condition} for <length>", services=name_services(first), length=length)]
     clauses += (compose("<services> for <length>", services=name_services(own), length=text) for text, own in others)
     period = "between <began> and <ended>" if has_exact_begin(rows[0]) else "until <ended>"
-    values = {"began": clock(min(row.began for row in rows)), "ended": clock(max(row.ended or 0.0 for row in rows))}
+    values = {"began": clock(min(row.began for row in rows)), "ended": clock(find_latest(*(row.ended for row in rows)))}
     return say(f"<outages><day>, {period}<zone>", values, outages=list_prose(clauses), day=dating.day, zone=dating.zone)
 
 
@@ -426,10 +429,10 @@ def describe_delay(case: IncidentContext) -> Prose:
 def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long nodes were out of the cluster before they rejoined."""
     incident = case.report.incident
-    began = incident.began or 0.0
+    began = unknown_first(incident.began)
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
     earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
-    absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
+    absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if is_after(one.rejoined, began)]
     over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
     over = [one for one in over if _is_due_to_fault(case, one)]  # the timeline has the others
     for node, (_, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
@@ -450,7 +453,7 @@ def _is_due_to_fault(case: IncidentContext, absence: Absence) -> bool:
     failure = case.first_failure
     if case.fenced or failure.at is None or failure.node != absence.node or absence.node in name_nodes_out(case):
         return False
-    return not failure.resources and absence.noticed < failure.at <= (absence.rejoined or 0.0)
+    return not failure.resources and absence.rejoined is not None and absence.noticed < failure.at <= absence.rejoined
 
 
 def _find_absence_rows(case: IncidentContext, node: str) -> tuple[float, float] | None:

@@ -3,7 +3,9 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import inf
+from operator import attrgetter
 
+from pcmklog.common.times import are_near, require_time
 from pcmklog.common.windows import FAILBACK_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
@@ -129,13 +131,15 @@ def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
     """Return the command or change that triggered the incident, if it came just before an outage."""
     acts = (claim for claim in case.report.trigger if isinstance(claim, CommandRun | ConfigurationChanged))
     before = (claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= FAILBACK_S)
-    return next((claim for claim in before if not has_fault_between(case, claim.at or 0.0, row.began)), None)
+    return next((claim for claim in before if not has_fault_between(case, require_time(claim.at), row.began)), None)
 
 
 def has_fault_between(case: IncidentContext, since: float, until: float) -> bool:
     """Return whether something else happened between a trigger and a stop, such as a loss of quorum."""
     faults = (one for one in case.report.findings if one.code in load_finding_roles()["milestones"])
-    return any(since < (finding.at or 0.0) <= until + 1 and not finding.operation for finding in faults)
+    return any(
+        finding.at is not None and since < finding.at <= until + 1 and not finding.operation for finding in faults
+    )
 
 
 def _explain_loss(row: Outage) -> Prose:
@@ -163,11 +167,7 @@ def list_failures(case: IncidentContext, claims: Sequence[ServiceDown]) -> list[
     during = [one for one in failed if one.at and one.at <= until and since <= max(one.at, coalesce(one.until, -inf))]
     own = [finding for finding in during if names.intersection(map(strip_instance, finding.resources))]
     near = [finding for finding in during if abs(coalesce(finding.at, inf) - row.began) <= FAILBACK_S]
-    return sorted(own or (near if row.reason == "failure" and row.cause != "node lost" else ()), key=_get_time)
-
-
-def _get_time(finding: Finding) -> float:
-    return finding.at or 0.0
+    return sorted(own or (near if row.reason == "failure" and row.cause != "node lost" else ()), key=attrgetter("at"))
 
 
 def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
@@ -176,7 +176,7 @@ def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
         is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= FAILBACK_S
         if is_near and row.source in (loss.node, *loss.nodes) and loss.variant != "policy-ignore":
             return say("Pacemaker stopped the service because `<node>` had lost quorum", node=row.source)
-    if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:
+    if copies := [one for one in case.select_findings([SECOND_COPY]) if are_near(row.began, one.at, REACTION_S)]:
         return say("Pacemaker stopped the service because <event>", event=findings.name_event(copies[0]))
     if row.reason in MOVES:
         return []

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce
@@ -232,7 +233,7 @@ def _is_cause_about_fencing(case: IncidentContext) -> bool:
 def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
     """Return whether all outages were completed orderly moves that began before a fault, which cannot explain them."""
     rows = [claim.outage for claim in case.main_outages]
-    return all(row.reason in MOVES and row.ended and row.began < (fault.at or 0.0) for row in rows)
+    return all(row.reason in MOVES and row.ended and is_after(fault.at, row.began) for row in rows)
 
 
 def _list_whole_outages(case: IncidentContext) -> list[ServiceDown]:

@@ -219,8 +219,8 @@ def _shows_services(setup: Setup, node: str, managed: list[tuple[Resource, str]]
     boot = find_last_boot(setup.store, node) if setup.reads_logs else None
     if boot is None:
         return False
-    targets = setup.store.events("systemd.target_reached", node=node)
-    return any("basic.target" in one.text and boot.began <= (one.ts or 0) <= boot.ended for one in targets)
+    targets = setup.store.dated_events("systemd.target_reached", node=node)
+    return any("basic.target" in one.text and boot.began <= one.ts <= boot.ended for one in targets)
 
 
 def _report_service(resource: Resource, enabled: list[AtBoot]) -> Trap:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.times import is_after, unknown_first
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
@@ -294,7 +295,9 @@ def _find_lost_votes(store: Store, findings: Sequence[Finding]) -> Iterator[Faul
             yield Fault("quorum device", fact.node or fact.host, text, (fact.proof,))
     for finding in findings:
         events, last = _list_evidence(store, finding), finding.until or finding.at
-        is_seen_voting = any(fact.host in (None, finding.node) and _to_time(fact.taken) > (last or 0) for fact in votes)
+        is_seen_voting = any(
+            fact.host in (None, finding.node) and _to_time(fact.taken) > unknown_first(last) for fact in votes
+        )
         if not events or is_seen_voting or _is_restarted(store, finding.node, last):
             continue
         if any(one.kind in QDEVICE_FINAL for one in events) or _is_repeated_to_end(store, finding.node, last):
@@ -304,4 +307,4 @@ def _find_lost_votes(store: Store, findings: Sequence[Finding]) -> Iterator[Faul
 
 def _is_restarted(store: Store, node: str | None, ts: float | None) -> bool:
     units = (one for one in store.events("unit.started", node=node) if "qdevice" in one.text.lower())
-    return _is_followed(store, node, ts, QDEVICE_BACK) or any((one.ts or 0) > _to_time(ts) for one in units)
+    return _is_followed(store, node, ts, QDEVICE_BACK) or any(is_after(one.ts, _to_time(ts)) for one in units)

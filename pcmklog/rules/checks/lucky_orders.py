@@ -69,11 +69,11 @@ def check_lucky_orders(setup: Setup) -> Traps:
 
 def _find_late_link(store: Store, node: str, boot: BootSpan) -> Trap | None:
     """Return a remark if Corosync was started before the first link of its node was up."""
-    events = store.events("corosync.started", "kernel.link_up", node=node)
-    near = [one for one in events if one.ts is not None and boot.began <= one.ts <= boot.ended + LATE_LINK_S]
-    first = {one.kind: one for one in sorted(near, key=lambda one: -(one.ts or 0))}
+    events = store.dated_events("corosync.started", "kernel.link_up", node=node)
+    near = [one for one in events if boot.began <= one.ts <= boot.ended + LATE_LINK_S]
+    first = {one.kind: one for one in sorted(near, key=lambda one: -one.ts)}
     start, link = first.get("corosync.started"), first.get("kernel.link_up")
-    if not (start and start.ts and link and link.ts and start.ts <= boot.ended and start.ts < link.ts):
+    if not (start and link and start.ts <= boot.ended and start.ts < link.ts):
         return None
     text = (
         f"At the boot of {node} on {day(start.ts)}, Corosync started at {clock(start.ts)}, and the first link that the "

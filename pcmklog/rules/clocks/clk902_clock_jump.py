@@ -19,6 +19,7 @@ releases, timeouts may expire at once or far too late.
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.common.times import is_before, measure_gap
 from pcmklog.common.windows import DAY_S, MIN_JUMP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
@@ -160,7 +161,12 @@ def _felt(store: Store, step: Event, seconds: float) -> Iterator[int]:
     """Lines right behind the step in which a daemon says that its round took as long: it ran, and did not pause."""
     for late in store.events("ha.loop_slow", node=step.node):
         took = _seconds(late)
-        if took and 0 <= (late.ts or 0.0) - (step.ts or 0.0) <= PROXMOX_LOOP_S and abs(took - seconds) <= seconds / 10:
+        if (
+            took
+            and not is_before(late.ts, step.ts)
+            and measure_gap(step.ts, late.ts) <= PROXMOX_LOOP_S
+            and abs(took - seconds) <= seconds / 10
+        ):
             yield late.id
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import unknown_first
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, sort_rows
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -30,7 +31,7 @@ def find_shared_ids(store: Store) -> list[SharedId]:
     told: set[tuple[str, str]] = set()
     found: list[SharedId] = []
     for row in sort_rows(_ran(store), "ts", "node"):
-        others = [o for o in seen.get(row.nodeid, []) if o.node != row.node and o.ended > (row.began or 0.0)]
+        others = [o for o in seen.get(row.nodeid, []) if o.node != row.node and unknown_first(row.began) < o.ended]
         seen.setdefault(row.nodeid, []).append(row)
         if others and (row.node, row.nodeid) not in told:
             told.add((row.node, row.nodeid))
@@ -67,5 +68,7 @@ def _ran(store: Store) -> Iterator[Row]:
     )
     for life in list_started_runs(store, "messaging"):
         ended = coalesce(life.ended, inf)
-        for first, *_ in group_rows(told.between([life.node], (life.began or 0) - 0.5, ended), "nodeid").values():
+        for first, *_ in group_rows(
+            told.between([life.node], unknown_first(life.began) - 0.5, ended), "nodeid"
+        ).values():
             yield add_columns(first, began=life.began, ended=ended)

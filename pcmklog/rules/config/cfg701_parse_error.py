@@ -26,6 +26,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import measure_gap
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -134,11 +135,11 @@ def _attempts(store: Store) -> Iterator[list[Event]]:
         if event.kind == "corosync.failed" and event.fields.get("status") not in STATUS:
             continue
         group = open_ones.get(event.node)
-        if group and (event.ts or 0.0) - (group[0].ts or 0.0) <= ATTEMPT and event.kind == "corosync.failed":
+        if group and measure_gap(group[0].ts, event.ts) <= ATTEMPT and event.kind == "corosync.failed":
             group.append(event)
             yield from _own(open_ones.pop(event.node))
             continue
-        if group and (event.ts or 0.0) - (group[0].ts or 0.0) <= ATTEMPT:
+        if group and measure_gap(group[0].ts, event.ts) <= ATTEMPT:
             group.append(event)
             continue
         if group:

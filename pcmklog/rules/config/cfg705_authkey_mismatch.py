@@ -55,7 +55,7 @@ select node, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids
   greatest(count(*) filter (kind = 'knet.decrypt_failed'), count(*) filter (kind <> 'knet.decrypt_failed')) as n,
   bool_or(kind = 'totem.digest_invalid') as old,
   list(distinct regexp_replace(fields->>'address', ':\\d+$', '')) filter (fields->>'address' is not null) as senders
-{DISCARDS} and coalesce(ts, 0) >= ? and coalesce(ts, 0) < ?
+{DISCARDS} and coalesce(ts, '-infinity'::double) >= ? and coalesce(ts, '-infinity'::double) < ?
 group by node
 order by began nulls first, node
 """,

@@ -24,6 +24,7 @@ daemons run as hacluster, not as root.
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import EPISODE_GAP_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
@@ -88,7 +89,7 @@ def permission(store: Store) -> Iterator[Finding]:
         if event.id in excused or not _denied(event):
             continue
         group = last.get(event.node)
-        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE_GAP_S:
+        if group is None or measure_gap(group[-1].ts, event.ts) > EPISODE_GAP_S:
             group = last[event.node] = []
             groups.append(group)
         group.append(event)

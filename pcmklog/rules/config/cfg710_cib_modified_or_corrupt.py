@@ -28,6 +28,7 @@ from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import measure_gap, unknown_first
 from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
@@ -86,11 +87,9 @@ STRONGEST = (
 def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
     """Report a CIB that was edited, damaged or lost on disk, in one finding for each node and episode."""
     rows = sorted(
-        (*store.rows(DAMAGED), *store.rows(VANISHED)), key=lambda row: (row.node or "", row.ts or 0.0, row.id)
+        (*store.rows(DAMAGED), *store.rows(VANISHED)), key=lambda row: (row.node or "", unknown_first(row.ts), row.id)
     )
-    groups = split_runs(
-        rows, lambda last, row: last.node == row.node and (row.ts or 0.0) - (last.ts or 0.0) <= BURST_GAP_S
-    )
+    groups = split_runs(rows, lambda last, row: last.node == row.node and measure_gap(last.ts, row.ts) <= BURST_GAP_S)
     for group in groups:
         first, until = min(group, key=_strength), group[-1].ts
         found = Finding(
@@ -125,7 +124,7 @@ def _find_setup(store: Store, emptied: Row) -> LogLine | None:
 
 
 def _strength(row: Row) -> tuple[int, float]:
-    return (STRONGEST.index(row.kind) if row.kind in STRONGEST else len(STRONGEST), row.ts or 0.0)
+    return (STRONGEST.index(row.kind) if row.kind in STRONGEST else len(STRONGEST), unknown_first(row.ts))
 
 
 def _title(row: Row, at: float | None) -> str:

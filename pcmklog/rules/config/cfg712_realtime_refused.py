@@ -25,6 +25,7 @@ paused for longer than the token timeout.
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import unknown_first
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.store import Query, Store
@@ -49,7 +50,8 @@ order by ts nulls first, id
 )
 WENT_ON = """
 select 1 as one from event
-where node = ? and coalesce(ts, 0) >= ? and split_part(kind, '.', 1) in ('totem', 'knet', 'quorum', 'pacemakerd')
+where node = ? and coalesce(ts, '-infinity'::double) >= ?
+  and split_part(kind, '.', 1) in ('totem', 'knet', 'quorum', 'pacemakerd')
 limit 1
 """
 WHAT = {"corosync.not_realtime": "get real-time priority", "corosync.memory_not_locked": "lock its memory"}
@@ -81,7 +83,7 @@ def realtime_refused(store: Store) -> Iterator[Finding]:
 def _unprivileged(store: Store, node: str) -> Finding | None:
     """Return a finding if a node's Corosync was refused both, and no line shows that it got any further."""
     refused = [*store.events(*WHAT, node=node)]
-    if {event.kind for event in refused} != WHAT.keys() or store.one(WENT_ON, node, refused[-1].ts or 0.0):
+    if {event.kind for event in refused} != WHAT.keys() or store.one(WENT_ON, node, unknown_first(refused[-1].ts)):
         return None
     reason = next((f": {event.fields['reason']}" for event in refused if event.fields.get("reason")), "")
     return Finding(

@@ -17,6 +17,7 @@ report of the incident names the setting and its old value where more ties it to
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import ROUNDING_S, SLOW_EFFECT_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -58,7 +59,7 @@ def resource_changed_then_failed(store: Store) -> Iterator[Finding]:
 
 
 def _time(failure: Failure) -> float:
-    return failure.ts or 0.0
+    return require_time(failure.ts)
 
 
 def _edited(change: Change) -> dict[str, list[str]]:

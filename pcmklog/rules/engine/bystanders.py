@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import keep_dated_findings
 from pcmklog.common.windows import DAY_S, LEAD_UP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
@@ -41,8 +42,8 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
     ]
     remarks = {place: UNNOTICED for place, one, kind in candidates if _is_aside(store, one, kind, lives, faults)}
     days: dict[tuple[str, str | None], set[float]] = defaultdict(set)
-    for finding in (findings[place] for place in remarks):
-        days[finding.code, finding.daemon].add((finding.at or 0.0) // DAY_S)
+    for finding in keep_dated_findings(findings[place] for place in remarks):
+        days[finding.code, finding.daemon].add(finding.at // DAY_S)
     for place, finding, kind in candidates:
         daily = Routine().is_daily(len(days[finding.code, finding.daemon]))
         if place not in remarks and kind.routine_effects and daily.is_yes:

@@ -12,9 +12,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from itertools import product
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.times import keep_dated_findings, unknown_last
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import GRAVE, SAYS_WHY, SEVERITIES, Finding, Link
@@ -253,11 +255,11 @@ def number_findings(findings: Sequence[Finding]) -> list[Finding]:
     return [replace(finding, id=f"f{n}") for n, finding in enumerate(sorted(findings, key=make_sort_key), 1)]
 
 
-def make_sort_key(finding: Finding) -> tuple[bool, float, int, str, bool, str]:
+def make_sort_key(finding: Finding) -> tuple[float, int, str, bool, str]:
     """Return what orders findings: time, then severity.  Ids must not, since a saved database has other ones."""
     # With whole seconds, a failed operation has the same time as the scheduler's reaction, which names no operation.
     is_reaction = not finding.operation
-    return finding.at is None, finding.at or 0.0, -_grave(finding), finding.code, is_reaction, finding.node or ""
+    return unknown_last(finding.at), -_grave(finding), finding.code, is_reaction, finding.node or ""
 
 
 def link_findings(findings: Sequence[Finding], disruptions: Disruptions | None = None) -> list[Finding]:
@@ -295,7 +297,7 @@ def find_roots(findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings that nothing caused, the weightiest first; those of severity info are left out."""
     weight = _followers(findings)
     found = [f for f in findings if not f.caused_by and f.severity != "info"]
-    return sorted(found, key=lambda f: (-_score(f, weight[f.id]), f.at is None, f.at or 0.0))
+    return sorted(found, key=lambda f: (-_score(f, weight[f.id]), unknown_last(f.at)))
 
 
 def find_origin(finding: Finding, by_id: Mapping[str, Finding]) -> Finding:
@@ -349,8 +351,8 @@ class _Dated:
             f for f in findings if f.at is None or (f.until is not None and f.until - f.at > LASTING_CAUSE_S)
         ]
         once = {f.id for f in self._always}
-        self._dated = sorted((f for f in findings if f.id not in once), key=lambda f: f.at or 0.0)
-        self._times = [f.at or 0.0 for f in self._dated]
+        self._dated = sorted(keep_dated_findings(f for f in findings if f.id not in once), key=attrgetter("at"))
+        self._times = [f.at for f in self._dated]
 
     def near(self, effect: Finding, edge: Edge) -> Iterator[Finding]:
         """What may be the cause by its time: what lasted long or has no time, and what began shortly before."""

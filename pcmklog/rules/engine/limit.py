@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import find_latest, unknown_last
 from pcmklog.database.rows import group_rows
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Finding
 from pcmklog.words import clock, day, list_first
@@ -44,7 +45,7 @@ def limit_findings(findings: Sequence[Finding]) -> tuple[list[Finding], list[Fin
 
 
 def _sort_by_time(findings: Sequence[Finding]) -> list[Finding]:
-    return sorted(findings, key=lambda one: (one.at is None, one.at or 0.0))
+    return sorted(findings, key=lambda one: unknown_last(one.at))
 
 
 def _split_by_age(findings: Sequence[Finding], recent: Container[int]) -> tuple[list[Finding], list[Finding]]:
@@ -70,7 +71,7 @@ def _summarize(findings: Sequence[Finding]) -> Finding:
         first,
         title=f"{len(findings):,} earlier findings of this kind{about}{where}{_time_range(first.at, last.at)}; "
         "only later ones are listed one by one.",
-        until=max((one.until or one.at or 0.0 for one in findings), default=0.0) or None,
+        until=find_latest(*(one.until or one.at for one in findings)),
         nodes=tuple(dict.fromkeys(name for one in findings for name in one.nodes)),
         evidence=tuple(dict.fromkeys(proof for one in findings for proof in one.evidence[:1]))[:MAX_EVIDENCE],
         severity=max((one.severity or "info" for one in findings), key=SEVERITIES.index),

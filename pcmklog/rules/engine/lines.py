@@ -15,6 +15,7 @@ from enum import Enum, auto
 from itertools import chain
 from typing import NamedTuple
 
+from pcmklog.common.times import measure_gap, unknown_first
 from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import SAYS_WHY, Event, Finding
@@ -137,13 +138,15 @@ def _group_episodes(lines: Sequence[_Line]) -> Iterator[list[_Line]]:
 
 def _largest_burst(episode: Sequence[_Line]) -> int:
     """Return the most lines that came in quick succession."""
-    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(count_repeats(line.event), MAX_REPEATS))]
+    stamps = [
+        unknown_first(line.event.ts) for line in episode for _ in range(min(count_repeats(line.event), MAX_REPEATS))
+    ]
     return max(bisect_right(stamps, since + BURST_WINDOW_S) - number for number, since in enumerate(stamps))
 
 
 def _is_routine(store: Store, entry: LineEntry, episode: Sequence[_Line]) -> bool:
     """Return whether a healthy node logs the same: briefly and for information, or in a context of `info_near`."""
-    lasted = (episode[-1].event.ts or 0.0) - (episode[0].event.ts or 0.0)
+    lasted = measure_gap(episode[0].event.ts, episode[-1].event.ts)
     is_brief = entry.transient and lasted <= LEAD_UP_S
     return all(
         (is_brief and event.level == "info") or any(context.surrounds(store, event) for context in entry.info_near)

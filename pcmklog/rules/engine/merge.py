@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import ZONE_STEP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.identity.host_keys import is_same_host
@@ -69,7 +70,7 @@ class AcceptedFindings:
 
 
 def _begin(candidate: Candidate) -> float:
-    return candidate.finding.at or 0.0
+    return require_time(candidate.finding.at)
 
 
 def is_duplicate(candidate: Candidate, accepted: Candidate) -> bool:

@@ -4,10 +4,12 @@ import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping
 from functools import cache
+from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import may_match
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.model import Event
 from pcmklog.parsers.user_patterns import compile_pattern
@@ -72,7 +74,7 @@ class Context(NamedTuple):
         )
 
     def _is_on_side(self, other: Event, event: Event) -> bool:
-        is_later = (other.ts or 0.0, other.id) > (event.ts or 0.0, event.id)
+        is_later = (unknown_first(other.ts), other.id) > (unknown_first(event.ts), event.id)
         return self.side == "near" or is_later == (self.side == "after")
 
 
@@ -113,13 +115,9 @@ class _EventIndex:
                 groups.setdefault((event.node, event.ts is not None), []).append(event)
         undated, dated = (self._kinds[kind].get((node, has_time), []) for has_time in (False, True))
         yield from undated
-        first = 0 if ts is None else bisect_left(dated, ts - seconds, key=_time)
-        last = len(dated) if ts is None else bisect_right(dated, ts + seconds, key=_time)
+        first = 0 if ts is None else bisect_left(dated, ts - seconds, key=attrgetter("ts"))
+        last = len(dated) if ts is None else bisect_right(dated, ts + seconds, key=attrgetter("ts"))
         yield from (dated[place] for place in range(first, last))
-
-
-def _time(event: Event) -> float:
-    return event.ts or 0.0
 
 
 @once

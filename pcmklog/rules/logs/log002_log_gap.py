@@ -128,7 +128,7 @@ def log_gap(store: Store) -> Iterator[Finding]:
         said = (event.fields.get("lost") or event.fields.get("count") or "" for event in group)
         lost = sum(int(number) for number in said if number.isdigit())
         what = f"{lost} log lines" if lost else "log lines"
-        dropped.append((node, group[0].ts or 0.0, group[-1].ts or 0.0))
+        dropped.append((node, group[0].ts, group[-1].ts))
         again = f" ({times(len(group))})" if len(group) > 1 else ""
         yield Finding(
             node,

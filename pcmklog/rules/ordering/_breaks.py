@@ -5,6 +5,7 @@ from math import inf, nextafter
 from pathlib import PurePosixPath
 from typing import Literal, NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import (
     BOOT_S,
     EARLY_BOOT_LINES_S,
@@ -339,7 +340,9 @@ def _broken(store: Store) -> Iterator[Row]:
         own = load_event_times(store)[node]
         if (last := own.last(own.roles.keys() - {*OUTSIDE, *EARLY}, ts)) is not None:
             last = max(last, own.last(EARLY, ts - BOOT_S) or last)
-            ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
+            ran = any(
+                not is_after(run.began, last) and coalesce(run.last, run.began, inf) <= ts for run in unended[node]
+            )
             is_logged = not is_in_gap(last, ts, find_coverage(store).list_gaps(node))
             if ran and is_logged and not shutdowns.has(node, last - 60, ts) and not _took_leave(store, node, last, ts):
                 yield make_row(node=node, last=last, ts=ts, id=event)

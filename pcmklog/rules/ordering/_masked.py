@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Finding, Line
 from pcmklog.state.host.actions.activities import read_activities
@@ -22,7 +23,7 @@ def report_masked_units(store: Store) -> Iterator[Finding]:
             continue
         at, occasion, proof = attempt
         corosync = find_last_run(store, node, "messaging", at + SAME_MOMENT_S)
-        if corosync and (corosync.began or 0.0) > mask.change.ts:
+        if corosync and is_after(corosync.began, mask.change.ts):
             continue
         yield Finding(
             node,

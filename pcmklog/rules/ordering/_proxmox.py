@@ -14,7 +14,7 @@ PMXCFS_WAIT_S = 20.0  # pmxcfs starts before Corosync, ends after it, and tries 
 def find_waits_for_corosync(store: Store) -> Iterator[Finding]:
     """Return the times in which pmxcfs could not connect to Corosync."""
     for node, tries in split_episodes(store, store.events("pmxcfs.no_messaging"), GAP):
-        first, last = tries[0].ts or 0.0, tries[-1].ts or 0.0
+        first, last = tries[0].ts, tries[-1].ts
         if last - first >= PMXCFS_WAIT_S:
             yield Finding(
                 node,

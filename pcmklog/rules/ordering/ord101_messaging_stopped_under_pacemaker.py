@@ -23,6 +23,7 @@ other nodes fence it, or start the same resources a second time if fencing is no
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import DYING_S, EPISODE_GAP_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce
@@ -72,8 +73,8 @@ where e.kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging', 'child
   and not exists (
     select 1 from event s where s.node = e.node and s.id <> e.id
       and s.kind in ('pacemakerd.stopping', 'pacemakerd.signalled', 'unit.stopping', 'system.shutting_down')
-      and coalesce(s.ts, 0) between coalesce(e.ts, 0) - 1800 and coalesce(e.ts, 0))
-group by e.node, floor(coalesce(e.ts, 0) / 60)
+      and (s.ts between e.ts - 1800 and e.ts or (s.ts is null and e.ts is null)))
+group by e.node, floor(e.ts / 60)
 order by ts nulls first, e.node
 """,
 )
@@ -125,7 +126,7 @@ def _only_clients(store: Store) -> Iterator[Finding]:
     for row in store.rows(ONLY_CLIENTS) if unheard else ():
         if row.ts is not None and row.ts - last.get(row.node, float("-inf")) < EPISODE_GAP_S:
             continue
-        last[row.node] = row.ts or 0.0
+        last[row.node] = unknown_first(row.ts)
         yield Finding(
             row.node,
             f"Pacemaker on {row.node} lost its connection to Corosync at {clock(row.ts)}. "

@@ -23,7 +23,7 @@ from itertools import pairwise
 
 from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
@@ -63,13 +63,11 @@ def _has_stopped_since(store: Store, node: str, at: float) -> bool:
     return any(run and run.how == "stopped" for run in runs)
 
 
-def _finding(store: Store, node: str, group: list[Event]) -> Finding:
+def _finding(store: Store, node: str, group: list[DatedEvent]) -> Finding:
     first, last = group[0], group[-1]
-    assert first.ts is not None
-    assert last.ts is not None
-    moments = 1 + sum((b.ts or 0.0) - (a.ts or 0.0) > SAME_ATTEMPT_S for a, b in pairwise(group))
+    moments = 1 + sum(b.ts - a.ts > SAME_ATTEMPT_S for a, b in pairwise(group))
     again = f" ({times(moments)})" if moments > 1 else ""
-    unloading = _unloading(store).between([node], (first.ts or 0.0) - 2, last.ts)
+    unloading = _unloading(store).between([node], first.ts - 2, last.ts)
     name = "CMAN" if first.kind.startswith("cman") else "Corosync"
     return Finding(
         node,

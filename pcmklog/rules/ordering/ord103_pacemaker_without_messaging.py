@@ -23,9 +23,10 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Event, Finding, Line
+from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
 from pcmklog.state.disruptions import split_episodes
@@ -142,7 +143,7 @@ def _name_layer(store: Store, node: str | None) -> str:
     return "CMAN" if has_cman else "Corosync"
 
 
-def _episodes(store: Store) -> list[list[Event]]:
+def _episodes(store: Store) -> list[list[DatedEvent]]:
     """The vain tries of each node, those of a pacemakerd that had been running left out."""
     vain = (
         event
@@ -172,37 +173,37 @@ def _told(store: Store, node: str | None, low: float, high: float) -> list[int]:
 def _up(store: Store, node: str | None, begun: float, after: float) -> float | None:
     """When the messaging layer began that had begun by one time and ended after another."""
     run = index_messaging_runs(store).find_first(node, after)
-    began = None if run is None else run.began or 0.0
+    began = None if run is None else unknown_first(run.began)
     return began if began is not None and began <= begun else None
 
 
-def _shows_absence(store: Store, tries: list[Event]) -> bool:
+def _shows_absence(store: Store, tries: list[DatedEvent]) -> bool:
     """Return whether the runs of Corosync on the node are known, or the error is that of an absent one."""
     errors = (event.fields.get("reason") or event.fields.get("rc", "") for event in tries)
     is_logged = any(run.node == tries[0].node and run.role == "messaging" for run in read_runs(store))
     return is_logged or any(map(NO_LISTENER.search, errors))
 
 
-def _describe_tries(tries: list[Event]) -> str:
+def _describe_tries(tries: list[DatedEvent]) -> str:
     """Return how long pacemakerd tried, or how often: what it prints reaches the journal all at once, at its exit."""
-    if (seconds := (tries[-1].ts or 0.0) - (tries[0].ts or 0.0)) >= NORMAL_WAIT_S:
+    if (seconds := tries[-1].ts - tries[0].ts) >= NORMAL_WAIT_S:
         return f" after {duration(seconds)}"
     count = len({event.fields["seconds"] for event in tries if "seconds" in event.fields})
     return f" after {count} tries" if count > 1 else ""
 
 
-def _describe_wait(group: list[Event], outcome: str) -> str:
+def _describe_wait(group: list[DatedEvent], outcome: str) -> str:
     """Return the title of a wait.  If all its lines were written when pacemakerd exited, they do not date the start."""
     first, last = group[0], group[-1]
-    when = clock(first.ts or 0.0)
+    when = clock(first.ts)
     if first.ts == last.ts:
         return f"Pacemaker on {first.node} {outcome} at {when}."
     return f"Pacemaker on {first.node}, started at {when}, {outcome}."
 
 
-def _waited(store: Store, group: list[Event]) -> Finding | None:
+def _waited(store: Store, group: list[DatedEvent]) -> Finding | None:
     first, last = group[0], group[-1]
-    node, begun, ended = first.node, first.ts or 0.0, last.ts or 0.0
+    node, begun, ended = first.node, first.ts, last.ts
     ends = [event for event in group if event.kind == "pacemakerd.gave_up"]
     started = (
         row.ts
@@ -215,7 +216,7 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
     if not ends and alone < (NORMAL_WAIT_S if up is not None else UNDATED_WAIT_S):
         return None
     variant = _choose_variant(store, node, begun) if ends else "waited"
-    tries = [event for event in group if not ends or (event.ts or 0.0) <= (ends[0].ts or 0.0)]  # of the first start
+    tries = [event for event in group if not ends or event.ts <= ends[0].ts]  # of the first start
     again = f" ({len(ends)} failed starts in total)" if len(ends) > 1 else ""
     if ends and ((up is not None and up <= begun) or not _shows_absence(store, group)):
         variant = "" if up is None else "turned-away"

@@ -28,6 +28,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.times import is_after, unknown_first
 from pcmklog.common.windows import BOOT_TO_CLUSTER_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
@@ -247,7 +248,7 @@ def _is_left_alone(store: Store, run: Row) -> bool:
 
 def _was_switched_off(store: Store, run: Row) -> bool:
     """Return whether a Pacemaker was disabled between its last start and a boot, or had to be enabled again."""
-    starts = (one.began or 0.0 for one in read_runs(store) if one.node == run.node and one.role == "mcp")
+    starts = (unknown_first(one.began) for one in read_runs(store) if one.node == run.node and one.role == "mcp")
     if (last := max((at for at in starts if at < run.up), default=None)) is None:
         return False
     own = [one for one in read_effects(store) if (one.target, one.node) == ("pacemaker", run.node)]
@@ -256,7 +257,7 @@ def _was_switched_off(store: Store, run: Row) -> bool:
         return True
     if earlier and earlier[-1].kind == DISABLED:
         return any(
-            earlier[-1].ts < (one.ts or 0.0) <= run.up + WITHOUT_DISABLED_PACEMAKER_S
+            one.ts is not None and earlier[-1].ts < one.ts <= run.up + WITHOUT_DISABLED_PACEMAKER_S
             for one in store.events(*BOOTS, node=run.node)
         )
     return any(
@@ -289,7 +290,7 @@ def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
     """The other nodes whose Pacemaker ran from one time to another."""
     for peer in _peers(store).nodes:
         run = _peers(store).find_first(peer, until - TICK)
-        if peer != node and run is not None and (run.began or 0.0) <= begun:
+        if peer != node and run is not None and not is_after(run.began, begun):
             yield peer
 
 
@@ -373,7 +374,7 @@ def _waiting(store: Store) -> Iterator[Row]:
     """The lives of a Corosync that does not start Pacemaker itself, with when `pacemaker` first ran beside each."""
     last = find_coverage(store).find_end()
     daemons = RunIndex(
-        make_row(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, 0.0))
+        make_row(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, -inf))
         for run in read_runs(store)
         if run.role in PACEMAKER and (ended := coalesce(run.ended, run.last, run.began)) is not None
     )

@@ -31,6 +31,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import find_latest, is_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import group_rows
@@ -227,8 +228,8 @@ def _name_drop_in(store: Store, found: Finding) -> Finding:
         return found
     files = read_etc_files(store, found.node, lambda path: bool(DROP_IN.fullmatch(path)))
     settings = [(path, line) for path in sorted(files) for line in files[path] if STOP_TIMEOUT.fullmatch(line.text)]
-    ends = (max(gone.booted or 0.0, gone.fenced or 0.0) for gone in read_absences(store) if gone.node == found.node)
-    has_booted = any(end > (found.at or inf) for end in ends)
+    ends = (find_latest(gone.booted, gone.fenced) for gone in read_absences(store) if gone.node == found.node)
+    has_booted = any(is_after(end, found.at) for end in ends)
     if not settings:
         return replace(found, advice=get_advice("ORD108", "killed-and-reset")) if has_booted else found
     path, line = settings[-1]

@@ -20,7 +20,7 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 
 from collections.abc import Iterator
 
-from pcmklog.model import Event, Finding, Line
+from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
@@ -74,9 +74,9 @@ _daemons = {role: make_run_lookup(RUNNING.format(role)) for role in ("messaging"
 )
 def double_start(store: Store) -> Iterator[Finding]:
     """Report starts that were refused because the daemon was running; consecutive ones of a daemon are one finding."""
-    groups: list[list[Event]] = []
-    for event in store.events(*KINDS):
-        if event.node is None or event.ts is None or not _refusal(event):
+    groups: list[list[DatedEvent]] = []
+    for event in store.dated_events(*KINDS):
+        if event.node is None or not _refusal(event):
             continue
         same = next((group for group in reversed(groups) if _one_story(group[-1], event)), None)
         if same is None:
@@ -112,13 +112,11 @@ def _refusal(event: Event) -> bool:
     return event.kind == "corosync.duplicate" or event.daemon == "pacemakerd"
 
 
-def _one_story(before: Event, event: Event) -> bool:
-    return (
-        before.node == event.node and before.daemon == event.daemon and (event.ts or 0.0) - (before.ts or 0.0) < EPISODE
-    )
+def _one_story(before: DatedEvent, event: DatedEvent) -> bool:
+    return before.node == event.node and before.daemon == event.daemon and event.ts - before.ts < EPISODE
 
 
-def _attempts(store: Store, refused: list[Event]) -> dict[int, list[int]]:
+def _attempts(store: Store, refused: list[DatedEvent]) -> dict[int, list[int]]:
     """For each refusal the first lines of the attempt."""
     found: dict[int, list[int]] = {event.id: [] for event in refused}
     asked = [(event.id, event.node, event.pid, event.ts, event.daemon != "pacemakerd") for event in refused]
@@ -127,9 +125,9 @@ def _attempts(store: Store, refused: list[Event]) -> dict[int, list[int]]:
     return found
 
 
-def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Finding:
+def _finding(store: Store, group: list[DatedEvent], said: dict[int, list[int]]) -> Finding:
     first, last = group[0], group[-1]
-    node, at, until = first.node or "", first.ts or 0.0, last.ts or 0.0
+    node, at, until = first.node or "", first.ts, last.ts
     corosync = first.daemon != "pacemakerd"
     role = "messaging" if corosync else "mcp"
     attempts = len({event.pid for event in group if event.kind != "corosync.exited"}) or 1
@@ -165,23 +163,17 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
     return Finding(node, title, at=at, until=until if until > at else None, evidence=evidence, variant=variant)
 
 
-def _find_start_by_hand(store: Store, node: str, refused: float) -> Event | None:
+def _find_start_by_hand(store: Store, node: str, refused: float) -> DatedEvent | None:
     """Return the start of a Corosync while its unit was not active, if the one that was refused is the unit's."""
     kinds = ("unit.starting", "unit.started", "unit.stopped", "unit.failed")
-    of_unit = [e for e in store.events(*kinds, node=node) if e.ts and e.ts <= refused and name_service(e) == "Corosync"]
+    of_unit = [e for e in store.dated_events(*kinds, node=node) if e.ts <= refused and name_service(e) == "Corosync"]
     # The unit fails after the refusal, but a timestamp of whole seconds can date that failure earlier.
-    of_unit = [event for event in of_unit if event.kind != "unit.failed" or refused - (event.ts or 0.0) >= 1]
-    if (
-        not of_unit
-        or of_unit[-1].kind != "unit.starting"
-        or refused - (tried := of_unit[-1].ts or 0.0) > START_REFUSAL_S
-    ):
+    of_unit = [event for event in of_unit if event.kind != "unit.failed" or refused - event.ts >= 1]
+    if not of_unit or of_unit[-1].kind != "unit.starting" or refused - (tried := of_unit[-1].ts) > START_REFUSAL_S:
         return None
     if of_unit[1:] and of_unit[-2].kind in ("unit.starting", "unit.started"):
         return None
     # Within one second, the IDs give the order of the events.
-    since = (of_unit[-2].ts or 0.0, of_unit[-2].id) if of_unit[1:] else (tried - EPISODE, 0)
-    starts = [
-        e for e in store.events("corosync.started", node=node) if e.ts and since < (e.ts, e.id) and e.ts < tried - 1
-    ]
+    since = (of_unit[-2].ts, of_unit[-2].id) if of_unit[1:] else (tried - EPISODE, 0)
+    starts = [e for e in store.dated_events("corosync.started", node=node) if since < (e.ts, e.id) and e.ts < tried - 1]
     return starts[-1] if starts else None

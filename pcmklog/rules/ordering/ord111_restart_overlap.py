@@ -20,12 +20,13 @@ to be restarted.
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.windows import LONGEST_SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.store import Store, once
@@ -59,8 +60,8 @@ STALE_REQUEST_S = 300.0  # after a start, in which a request to stop is an old o
 class Overlap(NamedTuple):
     """A stop that was under way, and the start that did not wait for it."""
 
-    stop: Event
-    start: Event
+    stop: DatedEvent
+    start: DatedEvent
 
 
 @rule(
@@ -79,7 +80,7 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
     last = {row.start: row for row in store.rows(LATER, *map(list, zip(*wanted, strict=True)))} if wanted else {}
     for stop, start in found:
         later = last.get(start.id)
-        if later is None or later.ts - (start.ts or 0.0) < 0.5:
+        if later is None or later.ts - start.ts < 0.5:
             continue
         name = "Corosync" if stop.kind.startswith("corosync") else "Pacemaker"
         yield Finding(
@@ -92,23 +93,23 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
         )
 
 
-def _find_latest_end(store: Store, stop: Event) -> float:
+def _find_latest_end(store: Store, stop: DatedEvent) -> float:
     """Return until when a line with the pid of a stopping process can be its own."""
-    return min((stop.ts or 0.0) + LONGEST_SHUTDOWN_S, find_pid_reuse(store, stop.node, stop.pid, stop.ts))
+    return min(stop.ts + LONGEST_SHUTDOWN_S, find_pid_reuse(store, stop.node, stop.pid, stop.ts))
 
 
 def _told(store: Store) -> Iterator[Finding]:
     """A controller that is told to stop though its node has just been started: an older request is still in force."""
-    starts = _by_node(store.events("pacemakerd.started", "daemon.started", "attrd.erased"))
-    stops = _by_node(store.events("pacemakerd.stopping"))
-    for told in store.events("controller.stop_unexpected"):
-        if told.node is None or told.ts is None or told.text.startswith("Ignoring"):
+    starts = _by_node(store.dated_events("pacemakerd.started", "daemon.started", "attrd.erased"))
+    stops = _by_node(store.dated_events("pacemakerd.stopping"))
+    for told in store.dated_events("controller.stop_unexpected"):
+        if told.node is None or told.text.startswith("Ignoring"):
             continue
         recent = _between(starts.get(told.node, []), told.ts - STALE_REQUEST_S, told.ts)
         start = max(recent, key=lambda event: event.id, default=None)
-        if start is None or _between(stops.get(told.node, []), start.ts or 0.0, told.ts):
+        if start is None or _between(stops.get(told.node, []), start.ts, told.ts):
             continue
-        asked = _requests(store).last(told.node, start.ts or 0.0)
+        asked = _requests(store).last(told.node, start.ts)
         why = f". The shutdown attribute written at {clock(asked.ts)} was apparently still set" if asked else ""
         yield Finding(
             told.node,
@@ -123,7 +124,9 @@ def _told(store: Store) -> Iterator[Finding]:
 @once
 def _requests(store: Store) -> TimeIndex:
     """Return the requests to shut down by the node that is to stop; the value of the attribute is their time."""
-    events = (event for event in store.events("attrd.set", "attrd.sent") if event.fields.get("name") == "shutdown")
+    events = (
+        event for event in store.dated_events("attrd.set", "attrd.sent") if event.fields.get("name") == "shutdown"
+    )
     return TimeIndex(
         event._replace(node=event.fields.get("node") or event.node)
         for event in events
@@ -131,24 +134,20 @@ def _requests(store: Store) -> TimeIndex:
     )
 
 
-def _by_node(events: Iterable[Event]) -> dict[str, list[Event]]:
+def _by_node(events: Iterable[DatedEvent]) -> dict[str, list[DatedEvent]]:
     """The events that have a time, by node, in the order of time."""
-    return group_rows((event for event in events if event.node is not None and event.ts is not None), "node")
+    return group_rows((event for event in events if event.node is not None), "node")
 
 
-def _between(events: list[Event], low: float, high: float) -> list[Event]:
-    return events[bisect_left(events, low, key=_ts) : bisect_right(events, high, key=_ts)]
-
-
-def _ts(event: Event) -> float:
-    return event.ts or 0.0
+def _between(events: list[DatedEvent], low: float, high: float) -> list[DatedEvent]:
+    return events[bisect_left(events, low, key=attrgetter("ts")) : bisect_right(events, high, key=attrgetter("ts"))]
 
 
 def _overlaps(store: Store) -> Iterator[Overlap]:
     """The first start of another process inside each stop."""
-    stopping: dict[tuple[str, str], Event] = {}
-    for event in store.events(*STOPS, *STARTS, *ENDS):
-        if event.node is None or event.ts is None or event.pid is None or event.kind.split(".")[0] != event.daemon:
+    stopping: dict[tuple[str, str], DatedEvent] = {}
+    for event in store.dated_events(*STOPS, *STARTS, *ENDS):
+        if event.node is None or event.pid is None or event.kind.split(".")[0] != event.daemon:
             continue
         key = (event.node, event.daemon)
         stop = stopping.get(key)

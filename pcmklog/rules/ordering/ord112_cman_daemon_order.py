@@ -35,10 +35,10 @@ select d.id, d.node, d.ts, d.daemon, m.began_event, q.id as quorum_event, q.ts a
   m.ended as cman_ended
 from event d
 left join life m on m.node = d.node and m.role = 'messaging' and m.how not in ('refused', 'failed')
-  and coalesce(m.began, 0) <= d.ts + ?::double and coalesce(m.ended, 'infinity'::double) >= d.ts
+  and coalesce(m.began, '-infinity'::double) <= d.ts + ?::double and coalesce(m.ended, 'infinity'::double) >= d.ts
 left join event q on q.id = (
   select min_by(g.id, (g.ts, g.id)) from event g
-  where g.node = d.node and g.kind = 'quorum.gained' and g.ts >= coalesce(m.began, 0)
+  where g.node = d.node and g.kind = 'quorum.gained' and g.ts >= coalesce(m.began, '-infinity'::double)
     and g.ts <= coalesce(m.ended, 'infinity'::double)
 )
 where d.kind in ('fenced.started', 'dlm.started', 'gfs.started')
@@ -60,7 +60,8 @@ LEFT = Query(
     requires="cman.down",
     sql="""
 select e.id, e.node, e.ts, e.daemon, p.stopping, p.stopping_event from event e
-join life p on p.node = e.node and p.role = 'mcp' and coalesce(p.began, 0) < e.ts and p.stopping > e.ts + ?::double
+join life p on p.node = e.node and p.role = 'mcp'
+  and coalesce(p.began, '-infinity'::double) < e.ts and p.stopping > e.ts + ?::double
   and coalesce(p.ended, 'infinity'::double) > e.ts
 where e.kind = 'cman.down' and list_contains(?, e.role) and not exists (
   select 1 from life m where m.node = e.node and m.role = 'messaging' and m.how in ('killed', 'lost')

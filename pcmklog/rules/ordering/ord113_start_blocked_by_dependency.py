@@ -25,10 +25,11 @@ otherwise the network, sbd or a file system.
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S, ROUNDING_S
 from pcmklog.database.near import has_time_between, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
@@ -59,17 +60,17 @@ _failures = index_by_time(FAILURES)
 )
 def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
     """Report starts blocked by a failed dependency; consecutive ones of a daemon on a node are one finding."""
-    groups: dict[tuple[str, str], list[list[Event]]] = {}
+    groups: dict[tuple[str, str], list[list[DatedEvent]]] = {}
     said = [*store.events("unit.dependency_failed")]
     starts = index_starts(list_started_runs(store, "mcp") if said else [])
     whole = {(event.node, _name(event)) for event in said}  # of systemd's two lines an excerpt may have the second only
     jobs = (event for event in store.events("unit.job_failed") if "result 'dependency'" in event.text)
-    for event in (*said, *(job for job in jobs if (job.node, _name(job)) not in whole)):
+    for event in keep_dated_events((*said, *(job for job in jobs if (job.node, _name(job)) not in whole))):
         name = _name(event)
-        if event.node is None or event.ts is None or name is None:
+        if event.node is None or name is None:
             continue
         known = groups.setdefault((event.node, name), [])
-        last = known[-1][-1].ts or 0.0 if known else -inf
+        last = known[-1][-1].ts if known else -inf
         if event.ts - last < EPISODE_GAP_S and not starts.has(event.node, last, event.ts):
             known[-1].append(event)
         else:
@@ -83,7 +84,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
             yield _refused(node, group)
 
 
-def _refused(node: str, group: list[Event]) -> Finding:
+def _refused(node: str, group: list[DatedEvent]) -> Finding:
     """What sbd or an init script says itself, where no systemd tells what it held up."""
     first, last = group[0], group[-1]
     return Finding(
@@ -103,10 +104,10 @@ def _name(event: Event) -> str | None:
     return name if name in ("Pacemaker", "Corosync") else None
 
 
-def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
+def _finding(store: Store, node: str, name: str, group: list[DatedEvent]) -> Finding:
     first, last = group[0], group[-1]
-    near = _failures(store).between([node], (first.ts or 0.0) - LEAD_UP_S, (last.ts or 0.0) + 1)
-    refusals = sorted(event.ts or 0.0 for event in group)
+    near = _failures(store).between([node], first.ts - LEAD_UP_S, last.ts + 1)
+    refusals = sorted(event.ts for event in group)
     needed = {row.unit for row in near if has_time_between(refusals, row.ts - ROUNDING_S, row.ts + ROUNDING_S)}
     failures = [row for row in near if not row.unit or row.unit in needed or identify_unit(row.unit)][:20]
     units = listing(
@@ -116,7 +117,7 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     is_foreign = len({*failed}) == 1 and not find_daemon_by_unit(failed[0]) and not identify_unit(failed[0])
     why = f"{units} had failed" if units else "a unit that it needs had failed"
     advice = get_advice("ORD113", "other-unit") if is_foreign else ""
-    at = first.ts or 0.0
+    at = first.ts
     blocker = (
         None if units else find_blocker(store, node, [f"{name.lower()}.service"], at - ROUNDING_S, at + ROUNDING_S)
     )

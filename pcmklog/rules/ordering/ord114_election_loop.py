@@ -30,7 +30,7 @@ from itertools import pairwise
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
@@ -57,16 +57,15 @@ def election_loop(store: Store) -> Iterator[Finding]:
     replaced = (event for event in store.events("controller.state") if CIB_CHANGED.search(event.text))
     anywhere = sorted(event.ts for event in (*store.events(*ANY), *replaced) if event.ts is not None)
     own: dict[str | None, list[float]] = {}
-    for event in store.events(*OWN):
-        if event.ts is not None:
-            own.setdefault(event.node, []).append(event.ts)
+    for event in store.dated_events(*OWN):
+        own.setdefault(event.node, []).append(event.ts)
     begun: dict[str, list[float]] = {}
     for row in sort_rows(store.table("life"), "began"):
         if row.role in ("controller", "messaging") and row.began is not None:
             begun.setdefault(row.node, []).append(row.began)
-    states: dict[str, list[Event]] = {}
-    for event in store.events("controller.state"):
-        if event.node is not None and event.ts is not None:
+    states: dict[str, list[DatedEvent]] = {}
+    for event in store.dated_events("controller.state"):
+        if event.node is not None:
             states.setdefault(event.node, []).append(event)
     for node, events in states.items():
         elections = [event for event in events if event.fields.get("to") == "S_ELECTION"]
@@ -113,19 +112,17 @@ def _report_stalled_joins(store: Store) -> Iterator[Finding]:
             )
 
 
-def _loops(elections: list[Event], changes: list[list[float]], begun: list[float]) -> Iterator[list[Event]]:
+def _loops(elections: list[DatedEvent], changes: list[list[float]], begun: list[float]) -> Iterator[list[DatedEvent]]:
     """Elections in a row, within one life of the node, that no change of the membership explains."""
-    loop: list[Event] = []
+    loop: list[DatedEvent] = []
     for event in elections:
-        since = (event.ts or 0.0) - (loop[-1].ts or 0.0) if loop else 0.0
-        if since > ELECTION_LOOP_GAP_S or (
-            loop and bisect_left(begun, loop[-1].ts or 0.0) < bisect_left(begun, event.ts or 0.0)
-        ):
+        since = event.ts - loop[-1].ts if loop else 0.0
+        if since > ELECTION_LOOP_GAP_S or (loop and bisect_left(begun, loop[-1].ts) < bisect_left(begun, event.ts)):
             yield loop
             loop = []
         if loop and since < CROSSING_VOTES_S:
             continue
-        if not any(_near(times, event.ts or 0.0) for times in changes):
+        if not any(_near(times, event.ts) for times in changes):
             loop.append(event)
     yield loop
 
@@ -135,9 +132,9 @@ def _near(times: list[float], ts: float) -> bool:
     return bisect_left(times, ts - 4.0) < bisect_right(times, ts + 0.5)
 
 
-def _loop(node: str, loop: list[Event], states: list[Event]) -> Finding:
+def _loop(node: str, loop: list[DatedEvent], states: list[DatedEvent]) -> Finding:
     first, last = loop[0], loop[-1]
-    between = [event.id for event in states if (first.ts or 0.0) <= (event.ts or 0.0) <= (last.ts or 0.0)]
+    between = [event.id for event in states if first.ts <= event.ts <= last.ts]
     return Finding(
         node,
         f"{node} started {len(loop)} DC elections from {clock(first.ts)} to {clock(last.ts)} "
@@ -148,12 +145,12 @@ def _loop(node: str, loop: list[Event], states: list[Event]) -> Finding:
     )
 
 
-def _held_up(node: str, states: list[Event]) -> Iterator[Finding]:
+def _held_up(node: str, states: list[DatedEvent]) -> Iterator[Finding]:
     """A single election from its first line to the state after it."""
     for event, after in pairwise(states):
         if event.fields.get("to") != "S_ELECTION" or after.fields.get("from") != "S_ELECTION":
             continue
-        took = (after.ts or 0.0) - (event.ts or 0.0)
+        took = after.ts - event.ts
         if LONG_ELECTION_S <= took < LONGEST_ELECTION_S and after.fields.get("to") not in (
             "S_STOPPING",
             "S_TERMINATE",

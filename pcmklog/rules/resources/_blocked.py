@@ -206,7 +206,7 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
 def _list_last_lines(store: Store, end: Row) -> list[int]:
     """Return the line of a unit's end, after that of its main process if there is one."""
     exits = (one for one in store.events("unit.main_exited", node=end.node) if one.fields.get("unit") == end.unit)
-    return [*[one.id for one in exits if -1 < end.ts - (one.ts or 0) < UNIT_KILL_S][-1:], end.id]
+    return [*[one.id for one in exits if one.ts is not None and -1 < end.ts - one.ts < UNIT_KILL_S][-1:], end.id]
 
 
 def _was_noticed(store: Store, death: UnitDeath) -> bool:

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import unknown_last
 from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import (
     CONFIDENCE,
@@ -57,7 +58,7 @@ def is_declared(fact: Stated) -> bool:
 def failed_operations(store: Store, wanted: Callable[[Stated], bool]) -> Iterator[Candidate]:
     """Yield some of the failed operations, by node, operation and episode."""
     groups: dict[tuple[str, str, bool], list[list[Stated]]] = {}
-    for fact in sorted(filter(wanted, facts_about(store, "operation")), key=lambda f: (f.ts is None, f.ts or 0.0)):
+    for fact in sorted(filter(wanted, facts_about(store, "operation")), key=lambda f: unknown_last(f.ts)):
         node = fact.node or fact.host or ""  # what a person tried ran where it was typed
         episodes = groups.setdefault(
             (node, DECLARED if is_declared(fact) else fact.action, is_left_to_logs(store, fact)), []

@@ -42,10 +42,10 @@ def stop_failed(store: Store) -> Iterator[Finding]:
         for one in list_fencing_episodes(store)
         if not (one.successes or one.failures or one.select_lines(ATTEMPT_KINDS))
     )
-    planned = TimeIndex.with_undated(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
+    planned = TimeIndex(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in group_episodes(store, lambda failure: failure.task == "stop"):
-        found, at = advise_on_denial(store, episode.finding()), episode.at or 0.0
-        if planned.has(episode.node, at, at + STOP_TO_FENCING_PLAN_S):
+        found = advise_on_denial(store, episode.finding())
+        if planned.around(episode.node, episode.at, after=STOP_TO_FENCING_PLAN_S):
             then = "The node was due to be fenced, but the logs do not show the result"
             found = replace(found, title=f"{found.title.rstrip('.')}. {then}.")
         yield found

@@ -79,13 +79,18 @@ def _mark_demoted(store: Store, finding: Finding, episode: Episode) -> Finding |
         row for row in list_outages(store) if (row.resource, row.role, row.source) == (name, "promoted", episode.node)
     )
     demotion = next(
-        (row for row in own if row.cause == "stopped" and 0 <= (finding.at or 0) - row.began <= DEMOTED_S), None
+        (
+            row
+            for row in own
+            if row.cause == "stopped" and finding.at is not None and 0 <= finding.at - row.began <= DEMOTED_S
+        ),
+        None,
     )
     database = index_databases(store).get(name) if demotion and len(finding.resources) == 1 else None
     if not (demotion and database and database.software.replication.get("stops_to_demote")):
         return None
     runs = (run for run in list_runs(store) if (run.resource, run.node) == (name, episode.node))
-    if any(demotion.began < run.first_seen < (finding.at or 0) for run in runs):
+    if any(finding.at is not None and demotion.began < run.first_seen < finding.at for run in runs):
         return None
     title = f"{name} was not running on {episode.node} at {clock(finding.at)}, after its demotion."
     return replace(

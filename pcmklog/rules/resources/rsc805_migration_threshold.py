@@ -19,6 +19,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.times import are_near, is_at_or_after, require_time
 from pcmklog.common.windows import SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
@@ -145,8 +146,8 @@ def _describe_time(row: Row, failures: Sequence[Failure]) -> str:
     """Return when the threshold was reached; the scheduler repeats the line for as long as the failures count."""
     if row.all_banned is not None and row.all_banned - row.first >= 1:
         return f"at or before {clock(row.all_banned)}"
-    logged = (one.ts or 0.0 for one in failures if not one.is_before_logs)
-    is_new = row.first is None or any(abs(row.first - ts) <= SLOW_REACTION_S for ts in logged)
+    logged = (one.ts for one in failures if not one.is_before_logs)
+    is_new = row.first is None or any(are_near(row.first, ts, SLOW_REACTION_S) for ts in logged)
     return f"{'at' if is_new else 'at or before'} {clock(row.first)}"
 
 
@@ -163,5 +164,9 @@ def _find_clearing(store: Store, row: Row) -> FencingRow | None:
         return None
     done = (one for one in read_fencings(store) if one.target == row.node and one.is_done and one.notified)
     prompt = (one for one in done if abs(coalesce(one.wanted, inf) - row.first) <= SLOW_REACTION_S)
-    prompt = (one for one in prompt if not find_disruptions(store).was_mended(row.first, row.first, by=one.wanted or 0))
-    return next((one for one in prompt if row.last <= (one.notified or 0.0) + SAME_MOMENT_S), None)
+    prompt = (
+        one
+        for one in prompt
+        if not find_disruptions(store).was_mended(row.first, row.first, by=require_time(one.wanted))
+    )
+    return next((one for one in prompt if is_at_or_after(one.notified, row.last - SAME_MOMENT_S)), None)

@@ -28,6 +28,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import are_near, is_between
 from pcmklog.common.windows import BURST_GAP_S, QUORUM_LOSS_STOPS_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
@@ -134,17 +135,13 @@ def _proved(store: Store, told: list[tuple[float, float]]) -> Iterator[Finding]:
     """What results of operations prove and no scheduler said; one finding for the resources of one pair of nodes."""
     pairs: dict[tuple[str, ...], list[Breach]] = {}
     for breach in list_breaches(store, "once-active"):
-        at = breach.ts or 0.0
-        if not any(first - BURST_GAP_S <= at <= last + BURST_GAP_S for first, last in told):
+        if not any(is_between(breach.ts, first - BURST_GAP_S, last + BURST_GAP_S) for first, last in told):
             pairs.setdefault(tuple(breach.nodes), []).append(breach)
     started = {(*one.events,): one.resource for one in find_double_starts(store)[0]} if pairs else {}
     for nodes, group in pairs.items():
         resources = tuple(dict.fromkeys(started[(*breach.events,)] for breach in group))
         ends = [breach.until for breach in group]
-        brief = all(
-            until is not None and until - (b.ts or 0.0) <= QUORUM_LOSS_STOPS_S
-            for until, b in zip(ends, group, strict=True)
-        )
+        brief = all(are_near(b.ts, until, QUORUM_LOSS_STOPS_S) for until, b in zip(ends, group, strict=True))
         since, end = clock(group[0].ts), None if None in ends else max(filter(None, ends))
         span = f"since {since}" if end is None else f"for {duration(end - (group[0].ts or end))} from {since}"
         yield Finding(

@@ -26,6 +26,7 @@ become read-only, and services on it hang or stop. Without its local disk a node
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
@@ -158,7 +159,9 @@ def _finding(name: str, episode: Sequence[Event], gained: Sequence[Event] | None
         rest = ", and no other copy was connected" if no_data else ""
         title = f"The local disk of DRBD resource {name} failed{where}{rest}."
     else:
-        back = next((e for e in gained if _same(first, e, name) and (e.ts or 0.0) >= (last.ts or 0.0)), None)
+        back = next(
+            (e for e in gained if _same(first, e, name) and unknown_first(e.ts) >= unknown_first(last.ts)), None
+        )
         until = f" until {clock(back.ts)}" if back is not None and back.ts is not None else ""
         there = " there" if first.node else ""
         title = f"DRBD resource {name} lost quorum{where}: it could not be written{there}{until}."

@@ -26,6 +26,7 @@ process was killed, monitors and the token may have timed out in the minutes bef
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
@@ -57,7 +58,7 @@ def oom_kill(store: Store) -> Iterator[Finding]:
     """Report processes killed for lack of memory; a node's kills in close succession are one finding."""
     episodes = split_episodes(store, fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), BURST_GAP_S)
     found = [_finding(node, [e for e in group if e.kind != "kernel.oom_invoked"], group) for node, group in episodes]
-    found.sort(key=lambda one: (not one.variant, one.at or 0.0))
+    found.sort(key=lambda one: (not one.variant, unknown_first(one.at)))
     yield from found[:-MAX_SEARCHED]
     yield from (_add_holders(store, one) for one in found[-MAX_SEARCHED:])
 
@@ -119,9 +120,8 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
 
 def _is_echo(kernel: TimeIndex, event: Event) -> bool:
     """Whether systemd names the unit of a process that the kernel has just killed, or later the slice above it."""
-    at = event.ts or 0.0
     lag = BURST_GAP_S if event.fields.get("unit", "").endswith(".slice") else 2
-    return event.kind == "unit.oom_killed" and kernel.has(event.node or "", at - lag, at + 2)
+    return event.kind == "unit.oom_killed" and bool(kernel.around(event.node or "", event.ts, before=lag, after=2))
 
 
 def _who(node: str) -> str:

@@ -27,6 +27,7 @@ The machine is reset without stopping its resources as soon as the watchdog time
 from collections.abc import Iterator
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import measure_gap
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
@@ -54,7 +55,7 @@ NEAR = Query(
     requires="sbd.latency",
     sql="""
 select s.node, min(s.ts) as ts, max(s.ts) as last, list(s.id order by s.ts, s.id) as events,
-  arg_max(s.text, (coalesce(s.ts, 0), s.id)) as text
+  arg_max(s.text, (coalesce(s.ts, '-infinity'::double), s.id)) as text
 from event s
 where s.kind = 'sbd.latency' and s.text like '%No liveness%' and s.node is not null and not exists (
   select 1 from event b where b.node = s.node and b.ts between s.ts and s.ts + 180
@@ -104,7 +105,7 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
     """Report that a watchdog reset a node or was about to; a node's lines within two minutes are one finding."""
     yield from _near(store)
     for node, rows in group_rows(store.rows(QUERY), "node").items():
-        for group in split_runs(rows, lambda last, row: (row.ts or 0.0) - (last.ts or 0.0) < EPISODE):
+        for group in split_runs(rows, lambda last, row: measure_gap(last.ts, row.ts) < EPISODE):
             if all(_at_shutdown(store, row) for row in group):
                 continue
             what = f"no longer renewed at {clock(group[0].ts)}: {group[0].text.rstrip('.!')}"
@@ -123,13 +124,12 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
 
 def _at_shutdown(store: Store, row: Row) -> bool:
     """Whether it is the watchdog that systemd leaves running on purpose, in case the reboot hangs."""
-    ts = row.ts or 0.0
-    return row.kind == "kernel.watchdog_closed" and _shutdowns(store).has(row.node, ts - EPISODE, ts)
+    return row.kind == "kernel.watchdog_closed" and bool(_shutdowns(store).around(row.node, row.ts, before=EPISODE))
 
 
 @once
 def _shutdowns(store: Store) -> TimeIndex:
-    return TimeIndex.with_undated(store.events("system.shutting_down", "pve.watchdog_closed"))
+    return TimeIndex(store.events("system.shutting_down", "pve.watchdog_closed"))
 
 
 def _near(store: Store) -> Iterator[Finding]:

@@ -18,6 +18,7 @@ lasts until the writes are enabled again; a restart of Pacemaker loses the chang
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import is_between
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -37,7 +38,7 @@ READ_ONLY = "Read-only file system"
 )
 def cib_writes_disabled(store: Store) -> Iterator[Finding]:
     """Report that the CIB was no longer written to disk, once for each node and run of the CIB manager."""
-    failed = [event for event in store.events("cib.write_failed") if event.ts is not None]
+    failed = store.dated_events("cib.write_failed")
     told: dict[tuple[str, int | None, float], list[Event]] = {}
     for event in store.events("cib.writes_disabled"):
         if event.node is not None:
@@ -45,7 +46,7 @@ def cib_writes_disabled(store: Store) -> Iterator[Finding]:
             told.setdefault((event.node, event.pid, reused), []).append(event)
     for (node, *_), group in told.items():
         first = group[0]
-        before = [e for e in failed if e.node == node and -FAILED_WRITE_S <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
+        before = [e for e in failed if e.node == node and is_between(first.ts, e.ts - 1.0, e.ts + FAILED_WRITE_S)]
         reason = f": {first.fields['reason']}" if first.fields.get("reason") else ""
         refused = [event for event in before if READ_ONLY in event.text][:1]
         reason = f": {READ_ONLY}" if refused else reason

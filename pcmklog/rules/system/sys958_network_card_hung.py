@@ -50,7 +50,7 @@ def network_card_hung(store: Store) -> Iterator[Finding]:
         cards = listing(event.fields["interface"] for event in group if event.fields.get("interface"))
         after = _noticed(store).between([node], first - 5, last + 60) if first is not None and last is not None else []
         noticed = [row.id for row in after[:3]]
-        count = len({round(event.ts or 0.0) for event in group})  # kernel and driver both tell of one hang
+        count = len({round(event.ts) for event in group})  # kernel and driver both tell of one hang
         again = f" ({times(count)})" if count > 1 else ""
         yield Finding(
             node if node != UNNAMED else None,

@@ -47,9 +47,9 @@ def filesystem_stopped(store: Store) -> Iterator[Finding]:
     told = list(fill_in_node(fill_in_times(store.events(*KINDS, "kernel.io_error")), UNNAMED))
     for node, group in split_episodes(store, (event for event in told if event.kind in KINDS), EPISODE_GAP_S):
         stopped = [event for event in group if event.kind != ERROR]
-        first, last = group[0].ts or 0.0, group[-1].ts or 0.0
+        first, last = group[0].ts, group[-1].ts
         others = (event for event in told if event.kind in (ERROR, "kernel.io_error") and event.node == node)
-        errors = [event for event in others if first - IO_ERROR_EFFECT_S <= (event.ts or 0.0) <= last]
+        errors = [event for event in others if first - IO_ERROR_EFFECT_S <= event.ts <= last]
         where = "" if node == UNNAMED else f" on {node}"
         did = "stopped" if stopped else "found errors in"
         stopped = stopped or group

@@ -36,8 +36,8 @@ from life a
 join life b on b.node <> a.node and b.role = 'messaging' and b.stack = 'plugin-v1'
 where a.role = 'messaging' and a.stack = 'plugin-v0'
   and a.how not in ('refused', 'failed') and b.how not in ('refused', 'failed')
-  and coalesce(a.began, 0) < coalesce(b.ended, 'infinity'::double)
-  and coalesce(b.began, 0) < coalesce(a.ended, 'infinity'::double)
+  and coalesce(a.began, '-infinity'::double) < coalesce(b.ended, 'infinity'::double)
+  and coalesce(b.began, '-infinity'::double) < coalesce(a.ended, 'infinity'::double)
   and not exists (   -- a plugin that was asked for and could not be loaded is VER308
     select 1 from event f
     where f.node in (a.node, b.node) and f.kind = 'corosync.engine_failed' and f.fields->>'name' = 'pacemaker'
@@ -58,12 +58,12 @@ limit 5
 """
 SKIPPED = """
 select id, ts from event
-where kind = 'join.offer_skipped' and node = ? and fields->>'node' = ? and ts >= coalesce(?, 0)
+where kind = 'join.offer_skipped' and node = ? and fields->>'node' = ? and ts >= coalesce(?, '-infinity'::double)
 order by ts, id
 """
 LOOPED = """
 select id, ts from event
-where kind in ('dc.timeout', 'election.lost') and node = ? and ts >= coalesce(?, 0)
+where kind in ('dc.timeout', 'election.lost') and node = ? and ts >= coalesce(?, '-infinity'::double)
   and text not like 'Election Trigger%'
 order by ts, id
 """

@@ -41,7 +41,7 @@ where m.role = 'messaging' and m.stack = 'plugin-v1' and m.how not in ('refused'
   and exists (
     select 1 from life o
     where o.role = 'messaging' and o.stack = 'plugin-v0'
-      and coalesce(o.began, 0) < coalesce(m.ended, 'infinity'::double)
+      and coalesce(o.began, '-infinity'::double) < coalesce(m.ended, 'infinity'::double)
   )
   and not exists (
     select 1 from event e

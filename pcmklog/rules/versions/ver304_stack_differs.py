@@ -24,6 +24,7 @@ cannot exchange messages with Pacemaker on another stack.
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.times import find_latest, is_after, is_before, unknown_first
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import describe_period
@@ -123,7 +124,7 @@ def _are_together(a: Row, b: Row) -> bool:
     """Return whether two nodes ran stacks of different families at the same time."""
     if a.node == b.node or FAMILIES[a.stack] == FAMILIES[b.stack]:
         return False
-    return max(a.began or 0.0, b.began or 0.0) <= min(a.ended or inf, b.ended or inf)
+    return not (is_after(a.began, b.ended) or is_after(b.began, a.ended))
 
 
 def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) -> Finding:
@@ -132,22 +133,22 @@ def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) ->
     told = ", ".join(f"{listing(held)} ran {family}" for family, held in nodes.items())
     all_nodes = tuple(dict.fromkeys(node for held in nodes.values() for node in held))
     proof = [row.id for node in all_nodes for row in store.rows(PROOF, node)]
-    seen = [row for row in symptoms if row.ts is None or row.ts >= began - 1]
+    seen = [row for row in symptoms if began is None or not is_before(row.ts, began - 1)]
     last = max((row.ts for row in seen if row.ts is not None), default=None)
     return Finding(
         None,
-        f"Nodes ran incompatible cluster stacks {describe_period(began or None, ended)}: {told}.",
+        f"Nodes ran incompatible cluster stacks {describe_period(began, ended)}: {told}.",
         extra={"stacks": " ".join(f"{listing(held)} ran {family}." for family, held in nodes.items())},
-        at=began or None,
+        at=began,
         until=ended or last,
         evidence=(*(row.id for row in seen[:4]), *proof, *(row.id for row in seen[4:12])),
         nodes=all_nodes,
     )
 
 
-def _find_period(pairs: list[tuple[Row, Row]]) -> tuple[float, float | None]:
-    """Return when different stacks first and last ran together, with no end if they still do."""
-    began = min(max(a.began or 0.0, b.began or 0.0) for a, b in pairs)
+def _find_period(pairs: list[tuple[Row, Row]]) -> tuple[float | None, float | None]:
+    """Return when different stacks first and last ran together; a time outside the logs is None."""
+    began = min((find_latest(a.began, b.began) for a, b in pairs), key=unknown_first)
     ends = [min(a.ended or inf, b.ended or inf) for a, b in pairs]
     ended = None if inf in ends else max(ends)
     return began, ended

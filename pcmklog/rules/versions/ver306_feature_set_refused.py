@@ -24,6 +24,7 @@ only join a DC whose feature set is not newer than its own.
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import SAYS_WHY, Event, Finding
@@ -56,7 +57,7 @@ def feature_set_refused(store: Store) -> Iterator[Finding]:
     for event in (one for one in store.events(*KINDS) if one.id not in pushed):
         subject = _subject(event)
         group = last.get(subject)
-        if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > RETRY_GAP_S:
+        if group is None or measure_gap(group[-1].ts, event.ts) > RETRY_GAP_S:
             group = last[subject] = []
             groups.append((subject, group))
         group.append(event)
@@ -126,8 +127,9 @@ def _finding(store: Store, subject: str | None, group: list[Event]) -> Finding:
         told = f"did not support the CIB of the cluster ({other}) at {clock(first.ts)}"
     else:
         told = f"was refused by the cluster (feature set {other}) at {clock(first.ts)}"
-    near_it = (first.ts or 0.0) - 0.5, (until or first.ts or 0.0) + 3
-    echoes = _echoes(store).between([subject or ""], *near_it)[:6] if first.ts is not None else []
+    echoes = []
+    if first.ts is not None:
+        echoes = _echoes(store).between([subject or ""], first.ts - 0.5, (until or first.ts) + 3)[:6]
     return Finding(
         subject,
         f"{subject} (feature set {own}) {told}{again}.",

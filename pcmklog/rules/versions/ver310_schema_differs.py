@@ -20,6 +20,7 @@ schema of the cluster cannot join.
 
 from collections.abc import Iterator
 
+from pcmklog.common.times import is_at_or_after, is_at_or_before
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.membership.tenures import date_removals
@@ -93,7 +94,7 @@ def schema_differs(store: Store) -> Iterator[Finding]:
 def _split_by_release(store: Store, errors: list[Row]) -> list[list[Row]]:
     """Return the errors of a node apart for each release that it ran."""
     change = find_release_change(store, errors[-1].node or "", errors[-1].ts)
-    earlier = [row for row in errors if change and (row.ts or 0.0) < (change.startup.ts or 0.0)]
+    earlier = [row for row in errors if change and not is_at_or_after(row.ts, change.startup.ts)]
     return [*_split_by_release(store, earlier), errors[len(earlier) :]] if earlier else [errors]
 
 
@@ -115,7 +116,9 @@ def _report_latest(store: Store, refusal: Row) -> Finding:
 
 def _name_schema(store: Store, error: Row) -> str:
     """Return the schema that Pacemaker 3 only calls unknown: by the node's last warning about one, or by its file."""
-    warned = [row.name for row in store.rows(DEPRECATED) if row.node == error.node and row.ts <= (error.ts or 0.0)]
+    warned = [
+        row.name for row in store.rows(DEPRECATED) if row.node == error.node and is_at_or_before(row.ts, error.ts)
+    ]
     written = [row.value for row in store.rows(WRITTEN) if row.node == error.node][:1]
     return next(filter(is_dropped_schema, (*written, *warned[-1:])), "unknown")
 

@@ -24,6 +24,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import pairwise
 
+from pcmklog.common.times import is_at_or_after
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -115,7 +116,7 @@ def _stayed(store: Store, before: Row, after: Row) -> Iterator[str]:
     lives = index_messaging_runs(store)
     for node in lives.nodes:
         life = lives.find_first(node, after.ts)
-        if node == after.node or life is None or (life.began or 0.0) >= before.ts:
+        if node == after.node or life is None or is_at_or_after(life.began, before.ts):
             continue
         if life.began is not None or not _was_shut_down(store, node, before.ts, after.ts):
             yield node

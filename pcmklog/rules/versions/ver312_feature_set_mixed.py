@@ -109,7 +109,7 @@ def _followed(store: Store) -> Iterator[Finding]:
 def _is_upgrade_finished(store: Store, join: Row) -> bool:
     """Return whether a node or its DC got another release after a join, and all have the same in the end."""
     changes = (find_release_change(store, node, inf) for node in (join.node, join.dc))
-    has_changed = any(change and (change.startup.ts or 0.0) > join.ts for change in changes)
+    has_changed = any(change and change.startup.ts > join.ts for change in changes)
     return has_changed and not find_unfinished_upgrades(store)
 
 

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.model import Event, Line
+from pcmklog.model import DatedEvent, Line
 from pcmklog.state.config.origins import find_origin
 from pcmklog.store import Store
 
@@ -22,16 +22,16 @@ class StandbySetting(NamedTuple):
     line: Line
 
 
-def find_forced_standby(store: Store, reason: Reason, before: float) -> Event | None:
+def find_forced_standby(store: Store, reason: Reason, before: float) -> DatedEvent | None:
     """Return the line with which a controller set the standby of a reason, unless somebody has set it since."""
     if reason.kind != "standby" or not reason.ids:
         return None
-    own = [one for one in store.events(JOINED) if one.fields["node"] == reason.node and one.ts and one.ts <= before]
-    last = max(own, key=lambda one: one.ts or 0.0, default=None)
+    own = [one for one in store.dated_events(JOINED) if one.fields["node"] == reason.node and one.ts <= before]
+    last = max(own, key=lambda one: one.ts, default=None)
     if last is None or last.fields["state"].lower() != "standby":
         return None
     change = find_origin(store, reason.ids, before - START_STATE_WRITE_S)
-    return None if change and change.by_hand and change.ts > (last.ts or 0.0) + START_STATE_WRITE_S else last
+    return None if change and change.by_hand and change.ts > last.ts + START_STATE_WRITE_S else last
 
 
 def list_standby_settings(store: Store) -> dict[str, StandbySetting]:

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.divergence.troubles import Trouble
@@ -46,11 +47,11 @@ def collect_facts(
 def _list_states(store: Store, node: str, attempt: Attempt, first: Trouble) -> Iterator[str]:
     if attempt.kind != "startup":
         return
-    ready = store.events("corosync.synced" if first.unit == "corosync" else "controller.operational", node=node)
-    if any(attempt.at <= (event.ts or 0.0) <= first.line.ts - CONNECT_GIVE_UP_S for event in ready):
+    ready = store.dated_events("corosync.synced" if first.unit == "corosync" else "controller.operational", node=node)
+    if any(attempt.at <= event.ts <= first.line.ts - CONNECT_GIVE_UP_S for event in ready):
         yield "was_up"
     parent = find_last_run(store, node, MCP, first.line.ts) if first.end and not first.end.unit else None
-    if parent and (parent.how == "running" or (parent.stopping or 0.0) > first.line.ts + LONGEST_FAILING_START_S):
+    if parent and (parent.how == "running" or is_after(parent.stopping, first.line.ts + LONGEST_FAILING_START_S)):
         yield "parent_stays"
     run = find_last_run(store, node, MESSAGING, first.line.ts + SAME_MOMENT_S)
     if run and run.how == "running" and run.ready and run.ready >= attempt.at - SAME_MOMENT_S:

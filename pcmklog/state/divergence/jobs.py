@@ -54,14 +54,14 @@ def _match_job(pattern: str, line: LogLine) -> str:
 
 def find_blocker(store: Store, node: str, units: Sequence[str], since: float, until: float) -> Blocker | None:
     """Return why systemd first refused to start one of these units in a time range."""
-    if not any(since <= (event.ts or 0.0) <= until for event in store.events("unit.dependency_failed", node=node)):
+    if not any(since <= event.ts <= until for event in store.dated_events("unit.dependency_failed", node=node)):
         return None
     return trace_refusal(read_lines(store, node, since - OUTPUT_DELAY_S, until), units, map_descriptions(store, node))
 
 
 def find_last_blocker(store: Store, node: str) -> Blocker | None:
     """Return why systemd last refused to start Corosync or Pacemaker on a node."""
-    refusals = (event for event in store.events("unit.dependency_failed", node=node) if STACK.search(event.text))
+    refusals = (event for event in store.dated_events("unit.dependency_failed", node=node) if STACK.search(event.text))
     at = max((event.ts for event in refusals if event.ts is not None), default=None)
     return None if at is None else find_blocker(store, node, STACK_UNITS, at - ROUNDING_S, at + ROUNDING_S)
 

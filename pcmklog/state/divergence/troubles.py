@@ -53,7 +53,7 @@ def list_troubles(
     store: Store, node: str, attempt: Attempt, failed: float, is_troubled: Callable[[LogLine], bool]
 ) -> list[Trouble]:
     """Return the ends of daemons and the new troubled lines of an attempt, up to its failure; each kind once."""
-    starts = (event.ts or 0.0 for event in store.events("syslog.started", node=node))
+    starts = (event.ts for event in store.dated_events("syslog.started", node=node))
     began = attempt.at - SYSLOG_START_S if any(abs(ts - attempt.at) <= ROUNDING_S for ts in starts) else attempt.at
     since, until = began - SAME_MOMENT_S, failed + OUTPUT_DELAY_S
     lines = read_lines(store, node, since, until)

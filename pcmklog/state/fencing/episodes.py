@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import FENCING_RACE_S, FENCING_RESULT_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
@@ -126,7 +127,7 @@ def list_fencing_episodes(store: Store) -> list[FencingEpisode]:
         else:
             groups.append([request])
     found = [FencingEpisode(target, group) for target, groups in by_target.items() for group in groups]
-    return sorted(found, key=lambda episode: (episode.began is not None, episode.began or 0.0, episode.target))
+    return sorted(found, key=lambda episode: (unknown_first(episode.began), episode.target))
 
 
 def _is_same_episode(requests: Sequence[Request], first: FencingLine) -> bool:

@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import OPERATION_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Line
@@ -144,8 +145,8 @@ def _read_agent_lines(store: Store) -> Iterator[Update]:
 
 def _list_registrations(store: Store, waits: Sequence[Event]) -> Iterator[Update]:
     """Yield the promotion, or the start without a new wait, that shows a wait for a registration to be over."""
-    for node, own in group_rows((wait for wait in waits if wait.ts is not None), "node").items():
-        times = sorted(wait.ts or 0.0 for wait in own)
+    for node, own in group_rows(keep_dated_events(waits), "node").items():
+        times = sorted(wait.ts for wait in own)
         for row in read_witnesses(store).operations:
             if row.node == node and row.ok and row.task in ("start", "promote") and is_database(store, row.resource):
                 place = bisect_right(times, row.ts)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import is_at_or_after, measure_gap, unknown_first
 from pcmklog.common.windows import OPERATION_S
 from pcmklog.model import Line
 from pcmklog.state.attributes.witnesses import CIB
@@ -108,13 +109,13 @@ def list_failures(store: Store) -> list[Failure]:
         if row.role == "promoted" and row.cause in ("failed", "node lost") and is_database(store, row.resource)
     ]
     for event in store.events("hana.takeover_declined") if store.has("hana.takeover_declined") else ():
-        near = (n for n, one in enumerate(found) if abs((one.at or 0.0) - (event.ts or 0.0)) <= TAKEOVER_FAILURE_S)
+        near = (n for n, one in enumerate(found) if measure_gap(one.at, event.ts) <= TAKEOVER_FAILURE_S)
         if (place := next(near, None)) is None:
             resource = (event.daemon or "").partition("(")[2].rstrip(")")
             found.append(Failure(event.ts, event.node or "", resource, event.id, declined=event.id))
         else:
             found[place] = found[place]._replace(declined=found[place].declined or event.id)
-    return sorted(found, key=lambda one: one.at or 0.0)
+    return sorted(found, key=lambda one: unknown_first(one.at))
 
 
 def list_lapses(store: Store) -> list[Lapse]:
@@ -223,4 +224,4 @@ def find_restart_preference(store: Store, failure: Failure) -> tuple[int | Line,
         is_preferred = own is not None and own.value.lower() in TRUE
         return None if is_preferred else (Line(source.source, (own or resource).line), own.value if own else "")
     said = store.events("hana.restart_preferred", node=failure.node) if store.has("hana.restart_preferred") else ()
-    return next(((event.id, "false") for event in said if (event.ts or 0.0) >= failure.at), None)
+    return next(((event.id, "false") for event in said if is_at_or_after(event.ts, failure.at)), None)

@@ -5,8 +5,9 @@ from collections.abc import Collection
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import are_near
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.membership.links import find_return
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences
@@ -52,7 +53,7 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
     began = times[place]
     nodes = {one.node or "" for one in signs[place : bisect_right(times, began + LINK_LOSS_SIGNS_S)]}
     absences = _list_absences(store, began)
-    has_stalled = any(abs((one.ts or 0.0) - began) <= LINK_LOSS_SIGNS_S for one in store.events(*STALLS))
+    has_stalled = any(are_near(one.ts, began, LINK_LOSS_SIGNS_S) for one in store.events(*STALLS))
     is_explained = has_stalled or any(one.is_planned and one.left <= began for one in absences)
     lost = tuple(sorted({one.node for one in absences}))
     return LinkLoss(began, signs[place].id, delay_s, tuple(sorted(nodes)), lost, is_explained)
@@ -99,9 +100,9 @@ def find_cut_off(store: Store, node: str, at: float) -> float | None:
 
 
 @once
-def _list_signs(store: Store) -> tuple[list[Event], list[float]]:
-    signs = sorted((one for one in store.events(*SIGNS) if one.ts and one.node), key=lambda one: one.ts or 0.0)
-    return signs, [one.ts or 0.0 for one in signs]
+def _list_signs(store: Store) -> tuple[list[DatedEvent], list[float]]:
+    signs = [sign for sign in store.dated_events(*SIGNS) if sign.node]
+    return signs, [one.ts for one in signs]
 
 
 @once

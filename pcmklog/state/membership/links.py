@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent, Event
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store, once
@@ -41,9 +41,7 @@ def list_dead_links(store: Store, fall: Event) -> list[DeadLink]:
     if fall.ts is None or fall.node is None or fall.kind != DOWN:
         return []
     pair = _name_ends(store, fall)
-    configured = {
-        one.fields.get("link"): one for one in _read_configured(store).get(fall.node, ()) if _at(one) < fall.ts
-    }
+    configured = {one.fields.get("link"): one for one in _read_configured(store).get(fall.node, ()) if one.ts < fall.ts}
     histories = _read_histories(store).get(pair, {})
     others = sorted({*histories, *filter(None, configured)} - {fall.fields.get("link", "")})
     found = [find_outage(link, pair, histories.get(link, ()), configured.get(link), fall.ts) for link in others]
@@ -83,23 +81,23 @@ def count_links_left(store: Store, pair: Pair) -> int:
 
 def find_return(store: Store, fall: Event) -> float | None:
     """Return when a fallen link came up again, by what either end logged."""
+    if fall.ts is None:
+        return None
     pair, link = _name_ends(store, fall), fall.fields.get("link", "")
-    outage = find_outage(link, pair, _read_histories(store).get(pair, {}).get(link, ()), None, _at(fall))
+    outage = find_outage(link, pair, _read_histories(store).get(pair, {}).get(link, ()), None, fall.ts)
     return outage.back if outage and fall.kind == DOWN else None
 
 
-def find_outage(link: str, pair: Pair, history: Sequence[Event], setup: Event | None, at: float) -> DeadLink | None:
+def find_outage(
+    link: str, pair: Pair, history: Sequence[DatedEvent], setup: DatedEvent | None, at: float
+) -> DeadLink | None:
     """Return the outage in which a link was at a time, by what either end logged; `setup` is its configuration."""
-    back = next((one.ts for one in history if one.kind != DOWN and _at(one) > at), None)
-    before = [one for one in history if _at(one) <= at]
+    back = next((one.ts for one in history if one.kind != DOWN and one.ts > at), None)
+    before = [one for one in history if one.ts <= at]
     last_up = max((place for place, one in enumerate(before) if one.kind != DOWN), default=-1)
     if falls := before[last_up + 1 :]:
-        return DeadLink(link, pair, _at(falls[0]), falls[0].id, back)
-    return DeadLink(link, pair, _at(setup), setup.id, back, was_never_up=True) if setup and not before else None
-
-
-def _at(event: Event) -> float:
-    return event.ts or 0.0
+        return DeadLink(link, pair, falls[0].ts, falls[0].id, back)
+    return DeadLink(link, pair, setup.ts, setup.id, back, was_never_up=True) if setup and not before else None
 
 
 def _name_ends(store: Store, event: Event) -> Pair:
@@ -112,13 +110,13 @@ def _name_hosts(store: Store) -> Mapping[str, str]:
     return map_member_names(store)
 
 
-def _read_in_order(store: Store, *kinds: str) -> Iterator[Event]:
-    return (one for one in sorted(store.events(*kinds), key=_at) if one.ts and one.node and one.fields.get("link"))
+def _read_in_order(store: Store, *kinds: str) -> Iterator[DatedEvent]:
+    return (one for one in store.dated_events(*kinds) if one.node and one.fields.get("link"))
 
 
 @once
-def _read_histories(store: Store) -> Mapping[Pair, Mapping[str, list[Event]]]:
-    found: dict[Pair, dict[str, list[Event]]] = defaultdict(lambda: defaultdict(list))
+def _read_histories(store: Store) -> Mapping[Pair, Mapping[str, list[DatedEvent]]]:
+    found: dict[Pair, dict[str, list[DatedEvent]]] = defaultdict(lambda: defaultdict(list))
     phases = TimeIndex(store.events("corosync.unloading", "corosync.started"))
     for event in _read_in_order(store, DOWN, *UP):
         if not _is_of_teardown(event, phases):
@@ -126,14 +124,14 @@ def _read_histories(store: Store) -> Mapping[Pair, Mapping[str, list[Event]]]:
     return found
 
 
-def _is_of_teardown(event: Event, phases: TimeIndex) -> bool:
+def _is_of_teardown(event: DatedEvent, phases: TimeIndex) -> bool:
     """Return whether knet logged that a host joined only because Corosync was closing its links to exit."""
-    phase = phases.last(event.node or "", _at(event)) if event.kind == MTU_RESET else None
-    return phase is not None and phase.kind == "corosync.unloading" and _at(event) - phase.ts <= TEARDOWN_S
+    phase = phases.last(event.node or "", event.ts) if event.kind == MTU_RESET else None
+    return phase is not None and phase.kind == "corosync.unloading" and event.ts - phase.ts <= TEARDOWN_S
 
 
 @once
-def _read_configured(store: Store) -> Mapping[str | None, list[Event]]:
+def _read_configured(store: Store) -> Mapping[str | None, list[DatedEvent]]:
     return group_rows(_read_in_order(store, *CONFIGURED), "node")
 
 

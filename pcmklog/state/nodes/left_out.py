@@ -123,4 +123,6 @@ def is_left_out_by_boot(store: Store, away: Away) -> bool:
     """Return whether the Corosync of a node without Pacemaker came up with a boot, which may be logged later."""
     boots = [row.ts for row in store.table("boot") if row.node == away.node]
     boots += (event.ts for event in store.events(*BOOTS, node=away.node))
-    return any(at and away.since < at and -SYSLOG_START_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)
+    if away.restarted is None:
+        return False
+    return any(at and away.since < at and -SYSLOG_START_S <= away.restarted - at <= BOOT_S for at in boots)

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after, unknown_first
 from pcmklog.common.windows import FENCING_RACE_S, LOSS_DETECTION_S, LOSS_TO_FENCING_S, QUICK_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
@@ -260,7 +261,9 @@ class _LossDater:
     def _has_risen(self, node: str, noticed: float, off: float) -> bool:
         """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
         start = read_returns(self._store)[node].find_first(["corosync"], noticed + SAME_MOMENT_S, off + SAME_MOMENT_S)
-        return bool(start and (load_event_times(self._store)[node].last(before=start.ts - BOOTING_S) or 0.0) < noticed)
+        return bool(
+            start and unknown_first(load_event_times(self._store)[node].last(before=start.ts - BOOTING_S)) < noticed
+        )
 
     def _find_pause(self, node: str, ended: float) -> float | None:
         """Return since when the whole machine had stood still, if it did shortly before its end."""
@@ -276,7 +279,7 @@ class _LossDater:
         runs = self._minders.between(
             [departure.node], departure.ts + (-SAME_MOMENT_S if is_spared else SAME_MOMENT_S), inf
         )
-        return any((run.began or 0.0) <= departure.ts and (run.ts < back or run.how != "lost") for run in runs)
+        return any(not is_after(run.began, departure.ts) and (run.ts < back or run.how != "lost") for run in runs)
 
     def _has_survived(self, node: str, missed: float, last: float | None) -> bool:
         """Return whether the machine ran on: it logged after its peers missed it, or logged the end of Corosync."""

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import accumulate
 from math import inf
 
+from pcmklog.common.times import unknown_first, unknown_last
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row, sort_rows
 from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
@@ -68,16 +69,18 @@ index_messaging_runs = once(lambda store: RunIndex(list_started_runs(store, "mes
 
 
 def _get_start(row: Row) -> float:
-    return row.began or 0.0
+    return unknown_first(row.began)
 
 
 def _get_end(row: Row) -> float:
-    return row.ended if row.ended is not None else inf
+    return unknown_last(row.ended)
 
 
 def find_pid_reuse(store: Store, node: str | None, pid: int | None, at: float | None) -> float:
     """Return from when a pid means another process than at this time: the next boot, or a new run with that pid."""
-    starts, since = _index_pid_starts(store), (at or 0.0) + TRAILING_LINES_S
+    if at is None:
+        return inf
+    starts, since = _index_pid_starts(store), at + TRAILING_LINES_S
     later = filter(None, (starts.after(key, since) for key in (f"{node}", f"{node} {pid}")))
     return min((row.ts for row in later), default=inf) - TRAILING_LINES_S  # a daemon logs before its banner
 

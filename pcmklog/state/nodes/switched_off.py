@@ -30,9 +30,10 @@ def list_switch_offs(store: Store, kind: str) -> Iterator[SwitchOff]:
     for change in (change for change in own if change.kind == kind and change.node):
         undoing = (UNDONE_BY[kind], change.target, change.node)
         undos = (other.ts for other in own if (other.kind, other.target, other.node) == undoing)
-        starts = (run.began or 0.0 for run in list_started_runs(store, ROLES[change.target]) if run.node == change.node)
+        starts = (run.began for run in list_started_runs(store, ROLES[change.target]) if run.node == change.node)
         yield SwitchOff(
-            change, *(min((at for at in times if at > change.ts), default=inf) for times in (undos, starts))
+            change,
+            *(min((at for at in times if at is not None and at > change.ts), default=inf) for times in (undos, starts)),
         )
 
 

@@ -4,6 +4,7 @@ The scripts of the packages restart the service: RPM after the old files are gon
 """
 
 from collections.abc import Iterator
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
@@ -54,7 +55,7 @@ def find_upgrade_restarts(store: Store) -> list[UpgradeRestart]:
         near = index.between([change.node], change.ts - LOGGED_LATE_S, change.ts + TRANSACTION_S)
         adopted = tuple(event for event in near if event.kind in ADOPTED)
         # After a start without remaining daemons the cluster had been stopped for the upgrade.
-        if not near or (near[0].kind in STARTS and not adopted) or near[0].ts <= reported_until.get(change.node, 0.0):
+        if not near or (near[0].kind in STARTS and not adopted) or near[0].ts <= reported_until.get(change.node, -inf):
             continue
         reported_until[change.node] = near[-1].ts
         found.append(

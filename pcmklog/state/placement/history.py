@@ -3,6 +3,7 @@
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.times import is_at_or_after, unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
@@ -83,7 +84,7 @@ def _find_timed_stop(store: Store, last: Input) -> Event | None:
     stop = next((ts for ts in stops if ts >= last.ts - SAME_MOMENT_S), last.ts)
     if stop <= last.ts + SAME_MOMENT_S:
         return None
-    run = next((event for event in store.events("transition.calculated") if (event.ts or 0.0) >= stop), None)
+    run = next((event for event in store.events("transition.calculated") if is_at_or_after(event.ts, stop)), None)
     name = last.path.rpartition("/")[2].partition(".")[0]
     if run is None or run.node != last.node or f"/{name}." not in run.fields.get("path", ""):
         return None
@@ -109,11 +110,11 @@ def find_input(store: Store, ts: float | None = None) -> Input | None:
 
 def _make_sort_key(one: Input) -> tuple[object, ...]:
     """Order the inputs of one second by their version: pe-input and pe-warn are numbered apart."""
-    return one.ts or 0, one.version if one.ts else (), natural(one.path)
+    return unknown_first(one.ts), one.version if one.ts else (), natural(one.path)
 
 
 def _get_time(each: Input) -> float:
-    return each.ts or 0
+    return unknown_first(each.ts)
 
 
 @once

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from pcmklog.common.times import is_at_or_after
 from pcmklog.parsers.cib.model import Cib, Node
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import BOOLEANS, parse_int
@@ -89,7 +90,7 @@ def _judge_with_fencing(cib: Cib, node: Node, status: Element, state: NodeState)
             state.mark_unclean("its terminate attribute requests fencing")
     elif status.get("expected", "down") == "down":
         timeout = cib.properties.seconds("node-pending-timeout")
-        if timeout and member_since > 1 and not is_up and (cib.now or 0) >= member_since + timeout:
+        if timeout and member_since > 1 and not is_up and is_at_or_after(cib.now, member_since + timeout):
             state.mark_unclean("Pacemaker on that node did not join within node-pending-timeout")
         else:
             state.is_pending = is_member or is_up

@@ -4,6 +4,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.parsers.cib.model import Cib, Node, Resource
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_int, parse_score
@@ -218,7 +219,7 @@ class _Reader:
 
     def _read_lock(self, name: str, node: str, history: Element) -> None:
         since, limit = parse_int(history.get("shutdown-lock")), self.cib.properties.seconds("shutdown-lock-limit")
-        if since and not (limit and (self.cib.now or 0) > since + limit):
+        if since and not (limit and is_after(self.cib.now, since + limit)):
             self.status.locks[name] = node
 
     def _settle_migration(self, name: str, instance: Instance, entry: Entry, own: list[Entry]) -> None:

@@ -5,6 +5,7 @@ Which operation?  On which node?  When?  With what result?  What did the agent p
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import unknown_last
 from pcmklog.common.windows import EPISODE_GAP_S, SLOW_REACTION_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows
@@ -73,7 +74,7 @@ def explain_failed_operations(store: Store) -> tuple[list[Case], int]:
     """Return the answers for each series of failures in order of time, and how many series were left out."""
     by_operation = group_rows(find_failures(store), "node", "rsc", "task")
     found = [series for own in by_operation.values() for series in split_runs(own, _is_same_series)]
-    found.sort(key=lambda series: (series[0].ts is None, series[0].ts or 0.0))
+    found.sort(key=lambda series: unknown_last(series[0].ts))
     facts = _Facts(store) if found else None
     cases = [_build_case(facts, group) for group in found[:MAX_CASES]] if facts is not None else []
     return cases, max(0, len(found) - MAX_CASES)

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import AFTERMATH_S, FENCING_RACE_S, HOUR_S, SAME_LOSS_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
@@ -168,7 +169,7 @@ def _answer_noticed(store: Store, lost: _Loss) -> Answer:
     if any(row.is_startup for row in lost.fencing):
         return Answer(question, NO, "There was no loss to notice: it had not joined since the DC started.")
     returns = (one.rejoined or inf for one in read_absences(store) if one.node == lost.node)
-    rejoined = max((ts for ts in returns if ts < lost.ts), default=0.0)
+    rejoined = max((ts for ts in returns if ts < lost.ts), default=-inf)
     reported = store.rows(
         REPORTED_LOST, lost.node, lost.node, max(lost.ts - FENCING_NEAR_LOSS_S, rejoined), lost.ts + FENCING_NEAR_LOSS_S
     )
@@ -310,7 +311,7 @@ def _answer_race(store: Store, lost: _Loss, question: Question) -> Answer | None
     for row in (row for row in lost.fencing if row.outcome == "no result" and row.tried is not None):
         onsets = (one.onset for one in find_node_losses(store) if one.node == lost.node and one.onset)
         has_ended = any(
-            one.sign == "fencing" and 0 <= one.latest - (row.tried or 0.0) <= FENCING_RACE_S for one in onsets
+            one.sign == "fencing" and 0 <= one.latest - require_time(row.tried) <= FENCING_RACE_S for one in onsets
         )
         if has_ended and absence and absence.booted is not None:
             text = f"Yes, although no result is logged: {row.origin} was fenced at the same time."

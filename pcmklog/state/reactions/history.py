@@ -7,6 +7,7 @@ from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import LEFT_DOWN_S, MAX_CHANGE_AGE_S, SAME_MOMENT_S
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_origin
@@ -186,7 +187,9 @@ class _Search:
             began = row.noticed or row.latest
             used = find_input(self.store, None if row.ended is None else (began + row.ended) / 2)
             placement = (
-                load_placement(self.store, used.source) if used and (used.ts or 0) >= began - SAME_MOMENT_S else None
+                load_placement(self.store, used.source)
+                if used and is_at_or_after(used.ts, began - SAME_MOMENT_S)
+                else None
             )
             if used and placement and row.resource in placement.resources and placement.is_blocked(row.resource):
                 reaction = Reaction("stay-down", used.ts or began, row.source, row.resource, proof=row.began_event)

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_between
 from pcmklog.common.windows import STONITH_TIMEOUT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
@@ -76,7 +77,7 @@ def list_fencings(store: Store, since: float, until: float) -> Iterator[Reaction
 def _list_failed_devices(store: Store, fencing: FencingRow, began: float) -> Iterator[Reaction]:
     """Yield the devices that failed before another one, or another attempt, fenced a node."""
     for event in store.events(DEVICE_RESULT) if fencing.is_done and store.has(DEVICE_RESULT) else ():
-        is_own = event.fields.get("target") == fencing.target and began <= (event.ts or 0.0) <= (fencing.ended or 0.0)
+        is_own = event.fields.get("target") == fencing.target and is_between(event.ts, began, fencing.ended)
         if is_own and event.ts and parse_int(event.fields.get("rc", "")):
             yield _read_event(event, event.ts)._replace(kind="device-failed", seconds=event.ts - began)
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from math import inf
 from typing import NamedTuple
 
-from pcmklog.model import Event, Line
+from pcmklog.common.times import find_latest, is_at_or_before, measure_gap
+from pcmklog.model import DatedEvent, Line
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
@@ -57,7 +57,7 @@ class ReleaseChange(NamedTuple):
 
     before: str
     after: str
-    startup: Event
+    startup: DatedEvent
 
     @property
     def is_upgrade(self) -> bool:
@@ -76,7 +76,7 @@ def find_release_change(
     store: Store, node: str, at: float | None, product: Product = "pacemaker"
 ) -> ReleaseChange | None:
     """Return the last change of a product's release on a node up to a time, as its startups show it."""
-    startups = (one for one in store.events(STARTUPS[product], node=node) if (one.ts or inf) <= (at or 0.0))
+    startups = (one for one in store.dated_events(STARTUPS[product], node=node) if is_at_or_before(one.ts, at))
     stated = [(release, one) for one in startups if (release := shorten_release(one.fields.get("version", "")))]
     changes = [ReleaseChange(old, new, startup) for (old, _), (new, startup) in pairwise(stated) if old != new]
     return changes[-1] if changes else None
@@ -150,9 +150,9 @@ def _list_undated(store: Store, product: Product) -> Iterator[tuple[str, str, in
     """Yield node, version and proof from what is no startup, the weakest source first."""
     if product == "pacemaker":
         statuses = [row for row in store.table("snapshot") if row.dc] if store.has("snapshot_fact") else []
-        newest = max((row.ts or 0.0 for row in statuses), default=0.0)
+        newest = find_latest(*(row.ts for row in statuses))
         for row in statuses:  # an earlier status may be from before an upgrade
-            if row.version and (row.ts or 0.0) >= newest - STATUS_ROUND_S:
+            if row.version and measure_gap(row.ts, newest) <= STATUS_ROUND_S:
                 yield row.dc, row.version, Line(row.source, row.line)
         for row in store.settings("packages", "pacemaker-remote"):
             if row.node:

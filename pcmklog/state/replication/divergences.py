@@ -12,6 +12,7 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.state.nodes.absences import read_absences
@@ -107,7 +108,7 @@ def list_moved(store: Store, divergence: Divergence) -> list[Outage]:
     return [
         row
         for row in moved
-        if at and row.form not in NO_SERVICES and row.began <= at <= (date_by_request(row).ended or 0) + 1
+        if at and row.form not in NO_SERVICES and row.began <= at and is_at_or_after(date_by_request(row).ended, at - 1)
     ]
 
 

@@ -113,7 +113,7 @@ def _was_typed(store: Store, change: Assignment) -> bool:
 
 
 def _search_lines(store: Store, software: Software, texts: Iterable[str], times: Sequence[float]) -> Iterator[Hit]:
-    marks, ends = [text.encode() for text in texts], [*times, find_coverage(store).find_end() or 0.0]
+    marks, ends = [text.encode() for text in texts], filter(None, (*times, find_coverage(store).find_end()))
     chunks = {
         (one.source, one.first_line): one for at in ends for one in find_chunks(store, at - TAKEOVER_SEARCH_S, at)
     }

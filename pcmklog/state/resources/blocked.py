@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.times import measure_gap, require_time, unknown_first, unknown_last
 from pcmklog.common.windows import LEFT_DOWN_S, SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
@@ -107,7 +108,7 @@ def find_blockage(store: Store, finding: Finding) -> Blockage | None:
     if finding.variant not in REPORTING_VARIANTS:
         return None
     own = (one for one in find_blockages(store) if one.resources == finding.resources)
-    return min(own, key=lambda one: abs((one.at or 0.0) - (finding.at or 0.0)), default=None)
+    return min(own, key=lambda one: measure_gap(one.at, finding.at), default=None)
 
 
 def find_short_blockage(store: Store, finding: Finding) -> Blockage | None:
@@ -333,7 +334,7 @@ class _Finder:
             ends = (row.ended for row in self.outages if (row.resource, row.role) == (name, outage.role) and row.ended)
             since = max([since, *(end - SAME_MOMENT_S for end in ends if end < outage.began - SAME_MOMENT_S)])
         logged = (one for one in find_failures(self.store) if not one.is_before_logs)
-        return any(strip_instance(one.rsc) == name and since <= (one.ts or 0) <= until for one in logged)
+        return any(strip_instance(one.rsc) == name and since <= unknown_first(one.ts) <= until for one in logged)
 
     def _was_taken_away(self, reason: Reason, at: float | None) -> bool:
         """Return whether a reason is a node that somebody took out of service.  Only logs tell why one is offline."""
@@ -353,7 +354,7 @@ def was_lost(store: Store, node: str, at: float | None) -> bool:
     lives = (life for life in store.table("life") if life.node == node and life.role == "controller")
     if last and any(one.node == node and one.is_planned and last < one.left <= until for one in read_absences(store)):
         return False
-    return last is not None and not any(last < (life.began or 0) < (at or inf) for life in lives)
+    return last is not None and not any(life.began is not None and last < life.began < (at or inf) for life in lives)
 
 
 def _identify(reason: Reason) -> object:
@@ -366,19 +367,19 @@ def _list_periods(store: Store) -> list[_Period]:
     inputs = [one for one in list_inputs(store) if one.has_status and one.is_exact and one.kind != CIB_FILE]
     if not inputs:
         return []
-    plans = [event for event in store.events("transition.calculated") if event.ts is not None]
-    times = [event.ts or 0.0 for event in plans]
+    plans = store.dated_events("transition.calculated")
+    times = [event.ts for event in plans]
     ends: dict[str | None, list[float]] = {}
     for life in store.table("life"):
         if life.role == "controller" and life.ended is not None:
             ends.setdefault(life.node, []).append(life.ended)
     periods = []
     for one, following in zip(inputs, [*(one.ts for one in inputs[1:]), None], strict=True):
-        since, until = one.ts or 0.0, following or inf
+        since, until = require_time(one.ts), unknown_last(following)
         later = plans[bisect_right(times, since + SAME_MOMENT_S) : bisect_left(times, until)]
         name = one.path.rpartition("/")[2].partition(".")[0]
         # An unchanged input is not saved again: its file is named a second time, or none.
-        others = (event.ts or inf for event in later if f"{name}." not in event.fields.get("path", f"{name}."))
+        others = (event.ts for event in later if f"{name}." not in event.fields.get("path", f"{name}."))
         stops = (ended for ended in ends.get(one.node, ()) if ended >= since)
         periods.append(_Period(one, since, min(until, next(others, inf), *stops)))
     return periods

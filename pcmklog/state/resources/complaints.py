@@ -7,6 +7,7 @@ names; else what the line speaks of tells it.
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import OPERATION_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
@@ -164,12 +165,12 @@ def guess_task(text: str) -> str:
 
 @once
 def _index_errors(store: Store) -> TimeIndex:
-    return TimeIndex.with_undated(e for e in store.events("agent.complained") if e.level != "warning")
+    return TimeIndex(e for e in store.events("agent.complained") if e.level != "warning")
 
 
 def find_task(store: Store, row: Row) -> str:
     """Return the operation that a complaint, or the agent's line just before it, speaks of; "" if none."""
-    near = _index_errors(store).between([row.node], (row.ts or 0.0) - ROUNDING_S, row.ts or 0.0)
+    near = _index_errors(store).around(row.node, row.ts, before=ROUNDING_S)
     texts = (
         row.text,
         *(e.text for e in reversed(near) if e.id < row.id and get_first_field(e, "rsc", "agent") == row.rsc),
@@ -185,10 +186,10 @@ def is_from_success(store: Store, said: Event) -> bool:
     """
     if said.kind not in AGENT_KINDS or said.node is None:
         return False
-    (rsc, task), at = _find_operation(store, said), said.ts or 0.0
-    near = _index_results(store).between([said.node], at - ROUNDING_S, at + OPERATION_S)
+    rsc, task = _find_operation(store, said)
+    near = _index_results(store).around(said.node, said.ts, before=ROUNDING_S, after=OPERATION_S)
     results = [result for result in near if rsc and result.resource == rsc]
-    later = [result for result in results if (result.ts, result.id) > (at, said.id)]
+    later = [result for result in results if (unknown_first(result.ts), result.id) > (unknown_first(said.ts), said.id)]
     if task:
         own = [result for result in results[: len(results) - len(later) + 1] if result.task == task]
         return all(map(_is_good, own)) if own else task == "stop" and is_reported_stopped(store, said)
@@ -206,7 +207,7 @@ def _index_results(store: Store) -> TimeIndex:
         for event in store.events("agent.unmounted")
     )
     results = (row._replace(node=row.observer) for row in select_operations(store, RESULTS, is_placed=False))
-    return TimeIndex.with_undated((*results, *unmounts))
+    return TimeIndex((*results, *unmounts))
 
 
 def _is_good(result: ResourceOperation) -> bool:
@@ -225,15 +226,15 @@ def _find_operation(store: Store, event: Event) -> tuple[str, str]:
 
 def _find_repeating_task(store: Store, event: Event) -> str:
     """Return the operation in whose output the executor repeats a line of an agent."""
-    at, text = event.ts or 0.0, event.fields.get("text") or event.text
-    near = _index_said(store).between([event.node or ""], at, at + ROUNDING_S)
+    text = event.fields.get("text") or event.text
+    near = _index_said(store).around(event.node or "", event.ts, after=ROUNDING_S)
     rows = (_index_output(store).get(one.id) for one in near if text in one.text)
     return next((row.task for row in rows if row and row.resource == _get_resource(event)), "")
 
 
 @once
 def _index_said(store: Store) -> TimeIndex:
-    return TimeIndex.with_undated(store.events("process.said"))
+    return TimeIndex(store.events("process.said"))
 
 
 def is_reported_stopped(store: Store, said: Event) -> bool:

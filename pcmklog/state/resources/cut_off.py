@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
+from pcmklog.common.times import unknown_first
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.host.collected.inventory import Address, Interface, read_interfaces
@@ -49,7 +50,7 @@ def find_cut_off_addresses(store: Store) -> Iterator[CutOff]:
         name = saved.name if saved else resource.parameters.text("nic")
         fall = fallen.get((run.node, name))
         is_up = fall and any(one.name == name and one.is_up for one in read_interfaces(store, run.node)[0])
-        if fall and (is_up or (fall.ts or 0.0) < run.first_seen):  # not every driver logs that a link is up
+        if fall and (is_up or unknown_first(fall.ts) < run.first_seen):  # not every driver logs that a link is up
             fall = None
         if service not in told and (saved or fall or (link and _may_be_at(store, link, run.node, links))):
             told.add(service)
@@ -68,7 +69,7 @@ def _list_dead_addresses(store: Store, node: str) -> list[tuple[Address, Interfa
 def _map_fallen_cards(store: Store) -> dict[tuple[str | None, str], Event]:
     """Return, by node and interface, the kernel's last line if it says that the link is down."""
     events = store.events("kernel.link_down", "kernel.link_up") if store.has("kernel.link_down") else ()
-    last = {(one.node, one.fields.get("interface", "")): one for one in sorted(events, key=lambda one: one.ts or 0.0)}
+    last = {(one.node, one.fields.get("interface", "")): one for one in events}
     return {key: one for key, one in last.items() if key[1] and one.kind == "kernel.link_down"}
 
 

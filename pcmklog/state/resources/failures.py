@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
+from pcmklog.common.times import measure_gap, require_time, unknown_first, unknown_last
 from pcmklog.common.windows import EPISODE_GAP_S, MAX_ZONE_DIFFERENCE_S, SLOW_OPERATION_S, ZONE_STEP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
@@ -163,13 +164,13 @@ def find_failures(store: Store) -> list[Failure]:
         group = _find_repeated(groups, row, began)
         if group is not None:
             group.rows.append(row)
-        elif _get_rank(row) < 2 or not any(abs((row.ts or 0.0) - ts) < REMOTE_LOSS_S for ts in remotes.get(node, ())):
+        elif _get_rank(row) < 2 or not any(measure_gap(row.ts, ts) < REMOTE_LOSS_S for ts in remotes.get(node, ())):
             groups.add(_Group(began if began is not None else row.ts, [row]))
         # else: what the lost connection interrupted counts as failed
     told = [(node, group) for (node, _, _), groups in found.items() for group in groups.all()]
     failed = list(_explain_failures(store, told))
     failed += _list_unanswered(store, failed)
-    return sorted(failed, key=lambda f: (f.ts is None, f.ts or 0.0, f.events))
+    return sorted(failed, key=lambda f: (unknown_last(f.ts), f.events))
 
 
 def _get_rank(row: ResourceOperation) -> int:
@@ -301,7 +302,9 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
 def _find_agent_reasons(store: Store, groups: Sequence[tuple[str, _Group]]) -> dict[int, FailureReason]:
     """Return what the agents logged, by position in `groups`, for undated failures and the first ones of a series."""
     dated = _select_series_starts(groups)
-    asked = [(groups[n][1].ts or 0.0, groups[n][0], groups[n][1].rows[0].name, _get_task(groups[n][1])) for n in dated]
+    asked = [
+        (require_time(groups[n][1].ts), groups[n][0], groups[n][1].rows[0].name, _get_task(groups[n][1])) for n in dated
+    ]
     said = dict(zip(dated, find_reasons(store, asked), strict=True))
     said |= {
         n: find_undated_reason(store, group.rows[0].name, group.rows[0].id)
@@ -360,7 +363,9 @@ def _is_before_logs(store: Store, node: str, group: _Group) -> bool:
 
 def _may_be_shifted(group: _Group) -> bool:
     """Return whether a record seems old by just the difference of two zones."""
-    age = (group.rows[0].ts or 0.0) - (group.ts or 0.0) + SAME_FAILURE_S
+    if group.ts is None or group.rows[0].ts is None:
+        return False
+    age: float = group.rows[0].ts - group.ts + SAME_FAILURE_S
     return ZONE_STEP_S <= age <= MAX_ZONE_DIFFERENCE_S and age % ZONE_STEP_S <= MIN_RECORD_AGE_S
 
 
@@ -386,7 +391,7 @@ def _get_task(group: _Group) -> str:
 
 def _list_unanswered(store: Store, known: Sequence[Failure]) -> Iterator[Failure]:
     """Yield a failure for each complaint of an agent that no result of an operation accounts for."""
-    ordered = sorted(known, key=lambda one: one.ts or 0.0)
+    ordered = sorted(known, key=lambda one: unknown_first(one.ts))
     of_resource, of_node = group_rows(ordered, "node", "rsc"), group_rows(ordered, "node")
     last: dict[str, Failure] = {}
     told: dict[tuple[str, str], Failure] = {}
@@ -397,7 +402,7 @@ def _list_unanswered(store: Store, known: Sequence[Failure]) -> Iterator[Failure
                 told[row.node, row.rsc] = before._replace(events=(*before.events, row.id))
             continue
         own = of_node[row.node] if row.unnamed else of_resource[row.node, row.rsc]
-        place = bisect_left(own, row.ts or 0.0, key=lambda one: one.ts or 0.0)
+        place = bisect_left(own, unknown_first(row.ts), key=lambda one: unknown_first(one.ts))
         near = [*own[:1], *own[max(0, place - 1) : place + 1], last.get(row.node) if row.unnamed else None]
         if any(_is_close(one, row) for one in near):
             continue

@@ -6,6 +6,7 @@ A primary may run for months without a line.  The CIB on which the cluster first
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
+from pcmklog.common.times import is_between
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.state.placement.history import find_input, list_inputs, load_placement
 from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, Sighting
@@ -21,7 +22,7 @@ def list_first_roles(store: Store, operations: Sequence[ResourceOperation]) -> I
     for name in (name for name, state in placement.resources.items() if state.is_promotable):
         own = [row for row in operations if row.resource == name]
         acted = next((row.ts for row in own if row.task in CHANGING_TASKS), inf)
-        inputs = [one for one in list_inputs(store) if one.is_exact and began <= (one.ts or 0.0) <= acted + ROUNDING_S]
+        inputs = [one for one in list_inputs(store) if one.is_exact and is_between(one.ts, began, acted + ROUNDING_S)]
         found = {row.node for row in own if row.ts < acted and row.task == "probe"}
         first = load_placement(store, inputs[0].source) if inputs else placement if acted == inf else None
         if state := first.resources.get(name) if first else None:

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
@@ -179,7 +180,7 @@ def _choose_reason(rows: Sequence[Row]) -> str:
     telling = [text for text in complaints if not CODE_NAME.fullmatch(text) and not SUMMARY.search(text)]
     errors = [row.words for row in printed if TROUBLE.search(row.words)]
     complaints = complaints and (telling or errors or complaints)
-    first = find_first_error(row.words for row in printed if (printed[-1].ts or 0) - (row.ts or 0) <= ROUNDING_S)
+    first = find_first_error(row.words for row in printed if measure_gap(row.ts, printed[-1].ts) <= ROUNDING_S)
     texts = given or complaints or ([first] if first else [row.words for row in printed])
     if given and all(UNEXPLAINED.search(text) for text in given):  # what the agent called says more
         lines = [line for row in printed for line in BREAK.split(row.words)]

@@ -17,6 +17,7 @@ describes.  `host/boots/sequence_steps.py` has the steps of the host around a se
 from collections.abc import Collection
 from itertools import count
 
+from pcmklog.common.times import keep_dated_events
 from pcmklog.ingest.time.backlog import map_banner_waits
 from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
@@ -46,7 +47,7 @@ def derive_sequences(store: Store) -> None:
     nodes: list[NodeProfile] = []
     pacemaker = False
     for node, own in by_node.items():
-        events = [event for event in own if event.ts is not None]
+        events = keep_dated_events(own)
         tracker = RunTracker(node, numbers, banner_waits.get(node, ()))
         runs = complete_companions(tracker.track(events), events, node, numbers)
         gaps = find_coverage(store).list_gaps(node)

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
 
@@ -21,10 +21,10 @@ class RunAuthors:
             if run.pid is not None and run.how != "refused":
                 self._by_process[run.role, run.pid].append(run)
 
-    def is_from_other_run(self, event: Event, runs: Sequence[DaemonRun]) -> bool:
+    def is_from_other_run(self, event: DatedEvent, runs: Sequence[DaemonRun]) -> bool:
         """Return whether a line is from an earlier or later Corosync or pacemakerd than these, or from its child."""
         candidates = self._by_process.get((daemons.get_role(event.daemon), event.pid), ())
-        owners = [self._find_owner(run) for run in candidates if _was_alive(run, event.ts or 0.0)]
+        owners = [self._find_owner(run) for run in candidates if _was_alive(run, event.ts)]
         roles, ids = {run.role for run in runs}, {run.id for run in runs}
         return bool(owners) and all(owner and owner.role in roles and owner.id not in ids for owner in owners)
 

@@ -10,7 +10,7 @@ from math import inf
 
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import has_time_between
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import DaemonRun
 
@@ -24,12 +24,12 @@ def put_children_in_order(runs: Sequence[DaemonRun]) -> list[DaemonRun]:
 class UnloggedChildren:
     """Infers the starts and ends of a node's Pacemaker daemons from pacemakerd's run, where they are not logged."""
 
-    def __init__(self, events: Sequence[Event] = ()) -> None:
-        self._forks = sorted(event.ts or 0.0 for event in events if event.kind == "child.forked")
-        self._starts = sorted(event.ts or 0.0 for event in events if event.kind == "pacemakerd.started")
+    def __init__(self, events: Sequence[DatedEvent] = ()) -> None:
+        self._forks = sorted(event.ts for event in events if event.kind == "child.forked")
+        self._starts = sorted(event.ts for event in events if event.kind == "pacemakerd.started")
         self._asked: dict[str, float | None] = {}  # when each role was told to stop
 
-    def is_new(self, event: Event, before: DaemonRun | None, parent: DaemonRun | None) -> bool:
+    def is_new(self, event: DatedEvent, before: DaemonRun | None, parent: DaemonRun | None) -> bool:
         """Return whether a line is the first of a daemon whose fork is not logged; `before` had its role so far."""
         if parent is None or not parent.is_open or before is None:
             return False
@@ -40,7 +40,7 @@ class UnloggedChildren:
             is_other = parent.stopping is None and (is_older or event.pid != before.pid)
         return is_other and not self._has_forks(parent)
 
-    def date_fork(self, run: DaemonRun, event: Event, before: DaemonRun | None, parent: DaemonRun | None) -> None:
+    def date_fork(self, run: DaemonRun, event: DatedEvent, before: DaemonRun | None, parent: DaemonRun | None) -> None:
         """Let a daemon begin with its parent, or with the end of its predecessor, if its fork is not logged."""
         if parent is None or not parent.is_open or self._has_forks(parent):
             return
@@ -48,11 +48,11 @@ class UnloggedChildren:
         if known := [ts for ts in (parent.began, before.ended if before else None) if ts is not None]:
             run.began, run.events["began"] = max(known), event.id
 
-    def note_stop_request(self, event: Event) -> None:
+    def note_stop_request(self, event: DatedEvent) -> None:
         """Remember when a daemon was told to stop."""
         self._asked[daemons.get_role(event.fields.get("child", ""))] = event.ts
 
-    def end_all(self, runs: Iterable[DaemonRun], parent: DaemonRun, complete: Event) -> None:
+    def end_all(self, runs: Iterable[DaemonRun], parent: DaemonRun, complete: DatedEvent) -> None:
         """End the daemons that are left at `Shutdown complete`: with their last line after they were told to stop."""
         for run in runs:
             if run.is_open and run.role in daemons.PACEMAKER_CHILDREN and run.parent in (None, parent.id):

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
 from pcmklog.common import packaged
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import DaemonRun, parse_int
 
@@ -30,7 +30,7 @@ def list_milestone_kinds() -> frozenset[str]:
 
 
 def complete_companions(
-    runs: list[DaemonRun], events: Sequence[Event], node: str, numbers: Iterator[int]
+    runs: list[DaemonRun], events: Sequence[DatedEvent], node: str, numbers: Iterator[int]
 ) -> list[DaemonRun]:
     """Add to a node's runs when its auxiliary daemons were ready, asked to stop and ended; return the runs."""
     for event in events:
@@ -41,17 +41,17 @@ def complete_companions(
     return runs
 
 
-def _find_run(runs: list[DaemonRun], event: Event, role: str, node: str, numbers: Iterator[int]) -> DaemonRun:
+def _find_run(runs: list[DaemonRun], event: DatedEvent, role: str, node: str, numbers: Iterator[int]) -> DaemonRun:
     """Return the last run that had begun by an event, or a new one of which only the end is in the log."""
     for run in reversed(runs):
-        if run.role == role and (run.began is None or run.began <= (event.ts or 0.0)):
+        if run.role == role and (run.began is None or run.began <= event.ts):
             return run
     run = DaemonRun(next(numbers), node, event.daemon, role, event.pid, last=event.ts, last_event=event.id)
     runs.append(run)
     return run
 
 
-def _record_milestone(run: DaemonRun, milestone: str, event: Event) -> None:
+def _record_milestone(run: DaemonRun, milestone: str, event: DatedEvent) -> None:
     if milestone == "ended":
         if run.how in ("running", "lost"):
             run.status = parse_int(event.fields.get("status"))

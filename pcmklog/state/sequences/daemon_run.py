@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent, Event
 from pcmklog.store import Store, once
 
 OF_CHILDREN = ("child.fatal", "child.exited", "child.signalled", "heartbeat.child_exited")  # reports of their ends
@@ -58,10 +58,10 @@ class DaemonRun:
         """Whether no end of it has been seen yet."""
         return self.how == "running"
 
-    def may_have_logged(self, event: Event, lag: float) -> bool:
+    def may_have_logged(self, event: DatedEvent, lag: float) -> bool:
         """Return whether a line of its daemon can be from this process, if lines may be dated `lag` seconds late."""
         is_same_process = self.pid == event.pid or None in (self.pid, event.pid)
-        return is_same_process and (self.ended is None or (event.ts or 0.0) - self.ended < lag)
+        return is_same_process and (self.ended is None or event.ts - self.ended < lag)
 
     def end(self, event: Event | None, how: str, ts: float | None = None, *, sign: EndSign | None = None) -> None:
         """End the run with an event, or else at a time or with its last line."""
@@ -107,11 +107,6 @@ class DaemonRunRow(NamedTuple):
 def read_runs(store: Store) -> tuple[DaemonRunRow, ...]:
     """Return the rows of the table `life`: the runs of the daemons of all nodes."""
     return tuple(map(DaemonRunRow._make, store.table("life")))
-
-
-def get_time(event: Event) -> float:
-    """Return the time of an event that is known to have one."""
-    return event.ts or 0.0
 
 
 def parse_boot_duration(duration: str) -> float:

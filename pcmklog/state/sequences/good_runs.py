@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from itertools import islice, pairwise
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
@@ -134,7 +135,7 @@ def list_good_sequences(store: Store) -> list[SequenceRecord]:
     for startup in list_sequences(store):
         run = _map_runs(store).get(startup.messaging)
         is_alone = startup.kind == "startup" and not startup.has_pacemaker
-        if is_alone and run and run.how == "stopped" and (run.last or 0.0) - startup.began > SURVIVAL_S:
+        if is_alone and run and run.how == "stopped" and is_after(run.last, startup.began + SURVIVAL_S):
             good.append(startup._replace(ended=startup.began + GOOD_STARTUP_S))
     return good
 

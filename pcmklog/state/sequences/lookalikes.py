@@ -8,14 +8,15 @@ a unit can come days after the boot.
 """
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, ROUNDING_S, SYSLOG_START_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import get_time
 from pcmklog.state.sequences.run_tracker import START_KINDS
 from pcmklog.store import Store
 
@@ -71,14 +72,12 @@ def mark_lookalikes(store: Store) -> None:
 
 def _find_syslog_restarts(store: Store) -> Iterator[int]:
     """Yield the starts and stops of syslog daemons across which the machine kept running."""
-    dated = [event for event in store.events(STARTED, STOPPED) if event.node and event.ts is not None]
+    dated = [event for event in store.dated_events(STARTED, STOPPED) if event.node]
     restarts = [pair for events in group_rows(dated, "node").values() for pair in _pair_with_stops(events)]
     roles = _list_cluster_roles()
     # Before the first line of a cluster daemon it makes no difference.
     restarts = [
-        pair
-        for pair in restarts
-        if load_event_times(store)[pair[1].node or ""].last(roles, get_time(pair[1])) is not None
+        pair for pair in restarts if load_event_times(store)[pair[1].node or ""].last(roles, pair[1].ts) is not None
     ]
     if not restarts:
         return
@@ -94,7 +93,7 @@ def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
     One that ends its file has no line that would date it.
     """
     events = store.events("system.booted", "kernel.booted")
-    boots = [event for event in events if event.node and event.ts is not None and event.id not in sessions]
+    boots = keep_dated_events(event for event in events if event.node and event.id not in sessions)
     markers = {event.id: event for event in boots if event.daemon == "systemd-journald"}
     if not markers:
         return
@@ -102,18 +101,18 @@ def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
     for before in store.rows(BEFORE_MARKERS, [*markers]):
         marker = markers[before.id]
         other = None if before.ts is None else logged.after(marker.node or "", before.ts)
-        if before.is_last or (other and other.ts < get_time(marker) - SYSLOG_START_S) or signs.has_survivor(marker):
+        if before.is_last or (other and other.ts < marker.ts - SYSLOG_START_S) or signs.has_survivor(marker):
             yield marker.id
 
 
-def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Event]]:
+def _pair_with_stops(events: Sequence[DatedEvent]) -> Iterator[tuple[DatedEvent | None, DatedEvent]]:
     """Yield each start with the stop directly before it, if there is one."""
     stop, last_start = None, None
     for event in events:
         if event.kind == STOPPED:
             stop, last_start = event, None
             continue
-        if last_start is not None and get_time(event) - get_time(last_start) > SYSLOG_START_S:
+        if last_start is not None and event.ts - last_start.ts > SYSLOG_START_S:
             stop = None
         last_start = event
         yield stop, event
@@ -129,26 +128,24 @@ class _BootDetector:
         self._nodes = {*load_event_times(store)}
         self._survivors = {row.id: row for row in store.rows(SURVIVORS, roles, starts)}
 
-    def is_boot(self, stop: Event | None, start: Event) -> bool:
+    def is_boot(self, stop: DatedEvent | None, start: DatedEvent) -> bool:
         """Return whether the machine came up with this start."""
-        node, at = start.node or "", get_time(start)
-        if self._kernel_boots.has(node, max(at - BOOT_S, get_time(stop) if stop else 0.0), at + SYSLOG_START_S):
+        node, at = start.node or "", start.ts
+        if self._kernel_boots.has(node, max(at - BOOT_S, stop.ts if stop else -inf), at + SYSLOG_START_S):
             return True
-        if (stop is not None and at - get_time(stop) <= MIN_REBOOT_S) or self.has_survivor(start):
+        if (stop is not None and at - stop.ts <= MIN_REBOOT_S) or self.has_survivor(start):
             return False
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
         lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
         return bool(lost) or self._daemon_starts.has(node, at - ROUNDING_S, at + BOOT_TO_CLUSTER_S)
 
-    def has_survivor(self, start: Event) -> bool:
+    def has_survivor(self, start: DatedEvent) -> bool:
         """Return whether a cluster daemon went on logging; after a boot a new one may get the same pid."""
         survivor = self._survivors.get(start.id)
         if survivor is None:
             return False
-        fresh = self._daemon_starts.between(
-            [start.node or ""], get_time(start) - SYSLOG_START_S, survivor.ts + ROUNDING_S
-        )
+        fresh = self._daemon_starts.between([start.node or ""], start.ts - SYSLOG_START_S, survivor.ts + ROUNDING_S)
         return not any(event.ts <= survivor.ts or event.pid == survivor.pid for event in fresh)
 
 

@@ -3,11 +3,12 @@
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from operator import attrgetter
 
 from pcmklog.database.rows import sort_rows
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent, Event
 from pcmklog.state.sequences import stack_detection
-from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun, get_time
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun
 from pcmklog.state.sequences.stack_detection import (
     ConfiguredStack,
     StackMarkers,
@@ -63,7 +64,7 @@ class NodeProfile:
 
 
 def build_profile(
-    store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[Event], undated: Sequence[Event] = ()
+    store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[DatedEvent], undated: Sequence[Event] = ()
 ) -> NodeProfile:
     """Collect what events and configuration say about a node; `undated` are events without timestamps."""
     known = NodeProfile(node, read_configured_stack(store, node))
@@ -78,7 +79,7 @@ def build_profile(
 
 
 def _detect_stacks(
-    known: NodeProfile, runs: Sequence[DaemonRun], events: Sequence[Event], undated: Sequence[Event]
+    known: NodeProfile, runs: Sequence[DaemonRun], events: Sequence[DatedEvent], undated: Sequence[Event]
 ) -> None:
     """Detect the stack of each run of the messaging layer, and that of the whole log."""
     messaging = [run for run in runs if run.role == MESSAGING]
@@ -110,19 +111,19 @@ def _detect_stacks(
         known.plugin_ver = int(known.stack[-1])
 
 
-def _group_by_component(events: Sequence[Event]) -> list[list[Event]]:
+def _group_by_component(events: Sequence[DatedEvent]) -> list[list[DatedEvent]]:
     """Group events by the component of a stack that logged them."""
-    groups: dict[str, list[Event]] = {}
+    groups: dict[str, list[DatedEvent]] = {}
     for event in events:
         if component := identify_component(event):
             groups.setdefault(component, []).append(event)
     return [*groups.values()]
 
 
-def _select_during(run: DaemonRun, events: Sequence[Event]) -> Sequence[Event]:
+def _select_during(run: DaemonRun, events: Sequence[DatedEvent]) -> Sequence[DatedEvent]:
     """Return the events, which are in order of time, that were logged in a run or within a second of it."""
-    low = 0 if run.began is None else bisect_left(events, run.began - 1, key=get_time)
-    return events[low : None if run.ended is None else bisect_right(events, run.ended + 1, key=get_time)]
+    low = 0 if run.began is None else bisect_left(events, run.began - 1, key=attrgetter("ts"))
+    return events[low : None if run.ended is None else bisect_right(events, run.ended + 1, key=attrgetter("ts"))]
 
 
 def _find_releases(known: NodeProfile, store: Store, node: str, events: Sequence[Event]) -> None:

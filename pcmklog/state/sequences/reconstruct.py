@@ -9,13 +9,15 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise, zip_longest
 from math import inf
+from operator import attrgetter
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S, SHUTDOWN_S
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.authors import RunAuthors
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, get_time, parse_int
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_int
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
 from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
@@ -30,17 +32,24 @@ PLACES = {"heartbeat": MESSAGING, "remote": MCP}  # daemons that stand in the pl
 
 
 def reconstruct_sequences(
-    store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[Event], model: StackModel, version: str | None
+    store: Store,
+    node: str,
+    runs: Sequence[DaemonRun],
+    events: Sequence[DatedEvent],
+    model: StackModel,
+    version: str | None,
 ) -> list[SequenceDraft]:
     """Return all startups and shutdowns of a node, in order of time."""
-    end_of_log = events[-1].ts or 0.0 if events else 0.0
+    if not events:
+        return []
+    end_of_log = events[-1].ts
     sequences = [
         *_find_startups(node, runs, model.stack, end_of_log),
         *_find_shutdowns(node, runs, model.stack, end_of_log),
     ]
     sequences.sort(key=lambda w: (w.began, w.kind))
     step_kinds = {kind for step in (*model.startup, *model.shutdown) for kind in step.kinds}
-    events = [event for event in events if event.ts is not None and event.kind in step_kinds]
+    events = [event for event in events if event.kind in step_kinds]
     turns, authors, children = _map_turns(runs), RunAuthors(runs), _map_children(runs)
     for sequence in sequences:
         sequence.version = next((run.version for run in sequence.runs if run.role == MCP and run.version), version)
@@ -74,7 +83,10 @@ def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log:
     found: list[SequenceDraft] = []
     begun = sorted(
         (run for run in runs if _get_layer_role(run, stack) and run.began is not None),
-        key=lambda run: (run.began or 0.0, run.role == MCP),  # within one second, the files decide the order of runs
+        key=lambda run: (
+            unknown_first(run.began),
+            run.role == MCP,
+        ),  # within one second, the files decide the order of runs
     )
     for run in begun:
         assert run.began is not None
@@ -134,7 +146,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
     found: list[SequenceDraft] = []
     asked = sorted(
         (run for run in runs if _get_layer_role(run, stack) and run.stopping is not None),
-        key=lambda run: run.stopping or 0.0,
+        key=lambda run: unknown_first(run.stopping),
     )
     starts = sorted(run.began for run in runs if run.role == MESSAGING and run.began and run.how != "refused")
     for run in asked:
@@ -144,7 +156,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
         if (
             sequence is not None
             and layer not in sequence.layers
-            and run.stopping - max(sequence.ended or 0.0, sequence.began) < SHUTDOWN_S
+            and run.stopping - max(unknown_first(sequence.ended), sequence.began) < SHUTDOWN_S
             and bisect_right(starts, sequence.began) >= bisect_left(starts, run.stopping)  # no restart in between
         ):
             sequence.runs.append(run)
@@ -153,7 +165,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
             layers = (layer, "pacemaker") if layer == MESSAGING and stack == "plugin-v0" else (layer,)
             sequence = SequenceDraft(node, "shutdown", stack, run.stopping, layers=layers, runs=[run])
             found.append(sequence)
-        sequence.ended = max(sequence.ended or 0.0, run.ended if run.ended is not None else end_of_log)
+        sequence.ended = max(unknown_first(sequence.ended), run.ended if run.ended is not None else end_of_log)
     return found
 
 
@@ -165,7 +177,9 @@ def _map_turns(runs: Sequence[DaemonRun]) -> dict[int, tuple[float, float]]:
 
     The border is the middle of the pause, because two logs give one line slightly different times.
     """
-    own = sorted((run for run in runs if run.role == MCP and run.how != "refused"), key=lambda run: run.began or 0.0)
+    own = sorted(
+        (run for run in runs if run.role == MCP and run.how != "refused"), key=lambda run: unknown_first(run.began)
+    )
     since, until = {}, {}
     for old, new in pairwise(own):
         if old.how == "stopped" and old.ended and new.began and old.ended % 1 and old.ended < new.began:
@@ -176,7 +190,7 @@ def _map_turns(runs: Sequence[DaemonRun]) -> dict[int, tuple[float, float]]:
 def _match_steps(
     sequence: SequenceDraft,
     models: Sequence[StepModel],
-    events: Sequence[Event],
+    events: Sequence[DatedEvent],
     end_of_log: float,
     turn: tuple[float, float],
     authors: RunAuthors,
@@ -186,21 +200,23 @@ def _match_steps(
     goal = _find_goal(sequence, models) if sequence.kind == "startup" else None
     trail = LATE_STEPS_S if goal is not None and goal.layer == MESSAGING else 0.0
     done: float | None = None
-    for event in events[bisect_left(events, low, key=get_time) : bisect_right(events, high, key=get_time)]:
-        if done is not None and get_time(event) > done + trail:
+    for event in events[
+        bisect_left(events, low, key=attrgetter("ts")) : bisect_right(events, high, key=attrgetter("ts"))
+    ]:
+        if done is not None and event.ts > done + trail:
             break
         if authors.is_from_other_run(event, sequence.runs):
             continue
         for model in models:
             if (done is not None and not (trail and model.late)) or not _is_step(model, event, sequence):
                 continue
-            if model.layer != MESSAGING and get_time(event) % 1 and not turn[0] <= get_time(event) <= turn[1]:
+            if model.layer != MESSAGING and event.ts % 1 and not turn[0] <= event.ts <= turn[1]:
                 continue
             sequence.steps.append(
-                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), get_time(event), event.id)
+                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), event.ts, event.id)
             )
             if done is None and goal is not None and model.step == goal.step:
-                done = get_time(event)
+                done = event.ts
             break
     if done is not None:
         sequence.ended = max(done, sequence.began)
@@ -217,7 +233,7 @@ def _find_goal(sequence: SequenceDraft, models: Sequence[StepModel]) -> StepMode
     return goal
 
 
-def _is_step(model: StepModel, event: Event, sequence: SequenceDraft) -> bool:
+def _is_step(model: StepModel, event: DatedEvent, sequence: SequenceDraft) -> bool:
     if event.kind not in model.kinds or model.layer not in sequence.layers:
         return False
     if model.daemon and event.daemon not in model.daemon:
@@ -227,11 +243,11 @@ def _is_step(model: StepModel, event: Event, sequence: SequenceDraft) -> bool:
     return all(event.fields.get(name) in values for name, values in model.field.items())
 
 
-def _name_step(model: StepModel, event: Event) -> str:
+def _name_step(model: StepModel, event: DatedEvent) -> str:
     return fill_placeholders(model.step, {"child": event.fields.get("child", "")})
 
 
-def _get_pid(event: Event) -> int | None:
+def _get_pid(event: DatedEvent) -> int | None:
     text = event.fields.get("pid", "")
     return parse_int(text) if event.kind.startswith("child.") and text.isdigit() else event.pid
 

@@ -17,10 +17,11 @@ from itertools import count
 from math import inf
 from typing import ClassVar
 
+from pcmklog.common.times import is_after, is_at_or_after, require_time, unknown_first
 from pcmklog.common.windows import SYSLOG_AFTER_COROSYNC_S
 from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
 from pcmklog.state.sequences.daemon_run import (
@@ -28,7 +29,6 @@ from pcmklog.state.sequences.daemon_run import (
     MESSAGING,
     DaemonRun,
     EndSign,
-    get_time,
     parse_boot_duration,
     parse_int,
 )
@@ -63,7 +63,7 @@ OTHER_START_KINDS = (
 START_KINDS = ("corosync.started", "pacemakerd.started", *OTHER_START_KINDS)
 
 
-def put_banners_first(events: Sequence[Event]) -> list[Event]:
+def put_banners_first(events: Sequence[DatedEvent]) -> list[DatedEvent]:
     """Move behind the banner of a Corosync or pacemakerd what that process logged afterwards in another file.
 
     Lines of one time are in the order of their files, and syslog may have the banner but lack some of the next lines.
@@ -76,26 +76,26 @@ def put_banners_first(events: Sequence[Event]) -> list[Event]:
             next_banners[event.pid] = place
         elif event.pid in next_banners:
             banner = events[next_banners[event.pid]]
-            lag = (banner.ts or 0.0) - (event.ts or 0.0)
+            lag = banner.ts - event.ts
             is_about_child = event.kind.startswith("child.") and lag <= TRAILING_LINES_S
             if event.source != banner.source and (is_about_child or (banner.kind == "corosync.started" and lag == 0)):
                 ranks[place] = next_banners[event.pid], True
     return [events[place] for place in sorted(range(len(events)), key=ranks.__getitem__)]
 
 
-def drop_copied_banners(events: Iterable[Event]) -> Iterator[Event]:
+def drop_copied_banners(events: Iterable[DatedEvent]) -> Iterator[DatedEvent]:
     """Leave out the banner of a process that another file has a moment earlier."""
-    first: dict[tuple[str, int | None], Event] = {}
+    first: dict[tuple[str, int | None], DatedEvent] = {}
     for event in events:
         if event.kind in START_KINDS and event.pid is not None:
             old = first.get((event.kind, event.pid))
-            if old and old.source != event.source and (event.ts or 0.0) - (old.ts or 0.0) <= SAME_BANNER_S:
+            if old and old.source != event.source and event.ts - old.ts <= SAME_BANNER_S:
                 continue
             first[event.kind, event.pid] = event
         yield event
 
 
-def _get_parent_role(event: Event) -> str:
+def _get_parent_role(event: DatedEvent) -> str:
     """Return the role of the daemon that logged a line about its child."""
     return MCP if event.daemon == "pacemakerd" else MESSAGING
 
@@ -110,7 +110,7 @@ class RunTracker:
         self.runs: list[DaemonRun] = []
         self.current: dict[str, DaemonRun] = {}
         self.attempt: DaemonRun | None = None
-        self.boots: list[tuple[Event, float | None, int | None]] = []
+        self.boots: list[tuple[DatedEvent, float | None, int | None]] = []
         self.boot_spans: list[tuple[float, float]] = []  # from the begin of each boot to its end, as systemd says
         self.last_logged: dict[int | None, float] = {}  # by the pid of a Corosync
         self.before_pause: dict[int, tuple[float, int | None]] = {}  # by run: its last line before it was quiet
@@ -119,20 +119,18 @@ class RunTracker:
         self.syslog_stopped: float | None = None
         self.children = UnloggedChildren()
 
-    def track(self, events: Iterable[Event]) -> list[DaemonRun]:
+    def track(self, events: Iterable[DatedEvent]) -> list[DaemonRun]:
         """Return all runs on the node in the order of their start."""
         events = put_banners_first([event for event in drop_copied_banners(events) if event.kind != CONFIG_CHECKED])
         self.banners = {
-            role: sorted(event.ts or 0.0 for event in events if event.kind == kind)
+            role: sorted(event.ts for event in events if event.kind == kind)
             for role, kind in ((MESSAGING, "corosync.started"), (MCP, "pacemakerd.started"))
         }
-        self.last_logged = {
-            event.pid: event.ts or 0.0 for event in events if daemons.get_role(event.daemon) == MESSAGING
-        }
+        self.last_logged = {event.pid: event.ts for event in events if daemons.get_role(event.daemon) == MESSAGING}
         self.boot_spans = [
             (event.ts - parse_boot_duration(event.fields.get("duration", "")), event.ts)
             for event in events
-            if event.kind == "system.booted" and event.ts is not None and event.pid in (None, 1)
+            if event.kind == "system.booted" and event.pid in (None, 1)
         ]
         self.children = UnloggedChildren(events)
         for event in events:
@@ -145,7 +143,9 @@ class RunTracker:
 
     # ------------------------------------------------------------------ all daemons
 
-    def _begin_run(self, event: Event, daemon: str, role: str, pid: int | None, *, known: bool = True) -> DaemonRun:
+    def _begin_run(
+        self, event: DatedEvent, daemon: str, role: str, pid: int | None, *, known: bool = True
+    ) -> DaemonRun:
         run = DaemonRun(next(self.numbers), self.node, daemon, role, pid, began=event.ts if known else None)
         if known:
             run.events["began"] = event.id
@@ -154,7 +154,7 @@ class RunTracker:
         self.current[role] = run
         return run
 
-    def _record_activity(self, event: Event) -> None:
+    def _record_activity(self, event: DatedEvent) -> None:
         """Take a line as a sign that its daemon runs."""
         role = daemons.get_role(event.daemon)
         if not role or role in ("systemd", "kernel", "syslog", "journal", "time", "init_script"):
@@ -167,13 +167,13 @@ class RunTracker:
         elif is_child and (run is None or self.children.is_new(event, run, self.current.get(MCP))):
             run = self._begin_unforked(event, event.daemon, role, event.pid)
         if run is not None and run.is_open and (role == MESSAGING or event.pid is None or run.pid in (None, event.pid)):
-            if run.last is not None and (event.ts or 0.0) - run.last > TRAILING_LINES_S:
+            if run.last is not None and event.ts - run.last > TRAILING_LINES_S:
                 self.before_pause[run.id] = run.last, run.last_event
             run.last, run.last_event = event.ts, event.id
 
-    def _is_trailing(self, run: DaemonRun, event: Event) -> bool:
+    def _is_trailing(self, run: DaemonRun, event: DatedEvent) -> bool:
         """Return whether a line only trails a run that has ended."""
-        soon = run.ended is not None and event.ts is not None and event.ts - run.ended < TRAILING_LINES_S
+        soon = run.ended is not None and event.ts - run.ended < TRAILING_LINES_S
         return soon or event.pid == run.pid or run.role != MESSAGING
 
     def _get_open(self, role: str) -> DaemonRun | None:
@@ -191,19 +191,19 @@ class RunTracker:
             last_lines = [other.last for other in self.current.values() if other.is_open and other.last is not None]
             run.end(None, "lost", None if missed else max(last_lines, default=None))
 
-    def _disown_preamble(self, role: str, banner: Event) -> None:
+    def _disown_preamble(self, role: str, banner: DatedEvent) -> None:
         """Take from an old run what a new process logged before its banner: after a boot it may have the same pid."""
         run = self._get_open(role)
         if run is None or run.id not in self.before_pause or run.pid is None or run.pid != banner.pid:
             return
-        if (banner.ts or 0.0) - (run.last or 0.0) <= TRAILING_LINES_S:
+        if is_at_or_after(run.last, banner.ts - TRAILING_LINES_S):
             run.last, run.last_event = self.before_pause[run.id]
 
-    def _booted(self, event: Event) -> None:
+    def _booted(self, event: DatedEvent) -> None:
         """End what ran before the machine came up; pid 1 logs the boot only when all services have started."""
         if event.daemon == "systemd" and event.pid not in (None, 1):
             return
-        began = (event.ts or 0.0) - parse_boot_duration(event.fields.get("duration", ""))
+        began = event.ts - parse_boot_duration(event.fields.get("duration", ""))
         running = [run for run in self.current.values() if run.is_open and run.last is not None and run.last <= began]
         spans = self.boot_spans
         if event.kind != "system.booted":  # it has the time of the syslog daemon, which may come up well after Corosync
@@ -218,8 +218,8 @@ class RunTracker:
         self._forget_pids(began - SYSLOG_AFTER_COROSYNC_S)
         if not running:
             return
-        last = max((*running, *lost), key=lambda run: run.last or 0.0)
-        alive, proof, mcp = last.last or 0.0, last.last_event, self.current.get(MCP)
+        last = max((*running, *lost), key=lambda run: unknown_first(run.last))
+        alive, proof, mcp = require_time(last.last), last.last_event, self.current.get(MCP)
         if mcp and mcp.how == "stopped" and mcp.ended and alive < mcp.ended <= began:  # that needs a running Corosync
             alive, proof = mcp.ended, mcp.events.get("ended", proof)
         self.boots.append((event, alive, proof))
@@ -229,46 +229,46 @@ class RunTracker:
 
     def _forget_pids(self, booted: float) -> None:
         """Let no later line be about a run that logged last before a boot."""
-        while self.first_of_boot < len(self.runs) and (self.runs[self.first_of_boot].last or 0.0) < booted:
+        while self.first_of_boot < len(self.runs) and unknown_first(self.runs[self.first_of_boot].last) < booted:
             self.first_of_boot += 1
 
-    def _end_earlier_boot(self, banner: Event) -> None:
+    def _end_earlier_boot(self, banner: DatedEvent) -> None:
         """End the children of a pacemakerd whose pid a new one has: the machine booted, although no line says so."""
-        old, booted = self._get_open(MCP), (banner.ts or 0.0) - TRAILING_LINES_S
-        if old is not None and old.pid == banner.pid is not None and (old.last or 0.0) < booted:
+        old, booted = self._get_open(MCP), banner.ts - TRAILING_LINES_S
+        if old is not None and old.pid == banner.pid is not None and unknown_first(old.last) < booted:
             self._forget_pids(booted)
             for role in daemons.PACEMAKER_CHILDREN:
-                if (child := self._get_open(role)) and (child.last or 0.0) < booted:
+                if (child := self._get_open(role)) and unknown_first(child.last) < booted:
                     child.end(None, "lost")
 
-    def _syslog_stopped(self, event: Event) -> None:
+    def _syslog_stopped(self, event: DatedEvent) -> None:
         self.syslog_stopped = event.ts
 
-    def _syslog_started(self, event: Event) -> None:
+    def _syslog_started(self, event: DatedEvent) -> None:
         """Take the start of a syslog daemon that had not been stopped as a boot."""
         stopped, self.syslog_stopped = self.syslog_stopped, None
         if stopped is None:
             self._booted(event)
 
-    def _other_started(self, event: Event) -> None:
+    def _other_started(self, event: DatedEvent) -> None:
         role = daemons.get_role(event.daemon)
         self._end_silently(role)
         self._begin_run(event, event.daemon, role, event.pid)
 
     # ------------------------------------------------------------------ messaging layer
 
-    def _messaging_started(self, event: Event) -> None:
+    def _messaging_started(self, event: DatedEvent) -> None:
         run = self.current.get(MESSAGING)
-        if run is not None and run.is_open and run.stopping is None and run.began == event.ts is not None:
+        if run is not None and run.is_open and run.stopping is None and run.began == event.ts:
             return
         self._end_silently(MESSAGING)
         new = self._begin_run(event, event.daemon, MESSAGING, event.pid)
         new.version = event.fields.get("version")
         new.replaced = run.id if run is not None and run.how == "lost" else None
 
-    def _messaging_starting(self, event: Event) -> None:
+    def _messaging_starting(self, event: DatedEvent) -> None:
         """Begin a run whose banner is missing, as when Corosync starts before syslog does."""
-        run, at = self.current.get(MESSAGING), event.ts or 0.0
+        run, at = self.current.get(MESSAGING), event.ts
         since = None if run is None else run.ready or (run.last if run.began is None or not run.is_open else None)
         has_banner = has_time_between(self.banners[MESSAGING], at - START_ATTEMPT_S, at + SAME_BANNER_S)
         if since is None or at - since < START_ATTEMPT_S or has_banner:
@@ -278,23 +278,23 @@ class RunTracker:
         elif has_time_between(self.banners[MCP], at, at + START_ATTEMPT_S):
             self._messaging_started(event)
 
-    def _messaging_ready(self, event: Event) -> None:
+    def _messaging_ready(self, event: DatedEvent) -> None:
         run = self._get_open(MESSAGING)
         if run is not None and run.ready is None:
             run.ready = event.ts
             run.events["ready"] = event.id
 
-    def _messaging_stopping(self, event: Event) -> None:
+    def _messaging_stopping(self, event: DatedEvent) -> None:
         run = self._find_messaging(event)
         is_own_stop = event.kind != "corosync.stopped_by_admin"  # all nodes log that one was shut down by sysadmin
         if run.is_open and run.stopping is None and is_own_stop:
             run.stopping = event.ts
             run.events["stopping"] = event.id
 
-    def _find_messaging(self, event: Event) -> DaemonRun:
+    def _find_messaging(self, event: DatedEvent) -> DaemonRun:
         return self.current.get(MESSAGING) or self._begin_unannounced(event, MESSAGING)
 
-    def _messaging_exited(self, event: Event) -> None:
+    def _messaging_exited(self, event: DatedEvent) -> None:
         run = self._find_messaging(event)
         status = parse_int(event.fields.get("status")) or 0
         if not run.is_open:
@@ -305,12 +305,12 @@ class RunTracker:
         run.status = status
         run.end(event, "failed" if status else "stopped")
 
-    def _messaging_refused(self, event: Event) -> None:
+    def _messaging_refused(self, event: DatedEvent) -> None:
         """End the run of a second instance, and let the first one go on."""
         run = self._get_open(MESSAGING)
         if run is None:
             return
-        recent = run.began is not None and event.ts is not None and event.ts - run.began < DOUBLE_START_S
+        recent = run.began is not None and event.ts - run.began < DOUBLE_START_S
         if not recent:
             return
         run.end(event, "refused")
@@ -320,7 +320,7 @@ class RunTracker:
             before.events.pop("ended", None)
             self.current[MESSAGING] = before
 
-    def _messaging_failed(self, event: Event) -> None:
+    def _messaging_failed(self, event: DatedEvent) -> None:
         run = self.current.get(MESSAGING)
         if run is None or not run.is_open or (run.ready is not None and event.kind == "corosync.config_error"):
             if event.kind == "corosync.config_error" and (run is None or not run.is_open):
@@ -332,12 +332,12 @@ class RunTracker:
         run.status = status
         run.end(event, "failed")
 
-    def _outlives(self, run: DaemonRun, event: Event) -> bool:
+    def _outlives(self, run: DaemonRun, event: DatedEvent) -> bool:
         """Return whether another process logged the event, and that of the run still logs afterwards."""
         is_other = None not in (run.pid, event.pid) and run.pid != event.pid
-        return is_other and self.last_logged.get(run.pid, 0.0) > (event.ts or 0.0)
+        return is_other and is_after(self.last_logged.get(run.pid), event.ts)
 
-    def _messaging_lost(self, event: Event) -> None:
+    def _messaging_lost(self, event: DatedEvent) -> None:
         """Remember that a client lost Corosync; `correct_endings` decides when the whole log is known."""
         run = self.current.get(MESSAGING)
         if run is not None:
@@ -347,9 +347,9 @@ class RunTracker:
 
     # ------------------------------------------------------------------ pacemakerd
 
-    def _mcp_invoked(self, event: Event) -> None:
+    def _mcp_invoked(self, event: DatedEvent) -> None:
         run = self._get_open(MCP)
-        if run is not None and run.began == event.ts is not None and "started" not in run.events:
+        if run is not None and run.began == event.ts and "started" not in run.events:
             run.events = {"started": run.events["began"], "began": event.id}  # two files, one second: out of order
             return
         self._drop_attempt(event)
@@ -357,10 +357,10 @@ class RunTracker:
             self.attempt = self._make_attempt(event)
             self.attempt.events["began"] = event.id
 
-    def _make_attempt(self, event: Event) -> DaemonRun:
+    def _make_attempt(self, event: DatedEvent) -> DaemonRun:
         return DaemonRun(next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts)
 
-    def _mcp_waits(self, event: Event) -> None:
+    def _mcp_waits(self, event: DatedEvent) -> None:
         if daemons.get_role(event.daemon) != MCP:  # a child that connects anew
             return
         if self.attempt is None and not self._is_mcp_alive(event):
@@ -369,20 +369,20 @@ class RunTracker:
             self.attempt.events.setdefault("waiting", event.id)
             self.attempt.last = event.ts
 
-    def _is_mcp_alive(self, event: Event) -> bool:
+    def _is_mcp_alive(self, event: DatedEvent) -> bool:
         run = self._get_open(MCP)
         return run is not None and (run.pid is None or run.pid == event.pid)
 
-    def _drop_attempt(self, event: Event | None) -> None:
+    def _drop_attempt(self, event: DatedEvent | None) -> None:
         """Close an attempt that logged nothing more: with Pacemaker 1.1.3 the plugin shows that it came up."""
         attempt = self.attempt
-        if attempt is None or (event is not None and attempt.began is not None and get_time(event) - attempt.began < 1):
+        if attempt is None or (event is not None and attempt.began is not None and event.ts - attempt.began < 1):
             return
         self.attempt = None
         attempt.how, attempt.ended = "unknown", attempt.last
         self.runs.append(attempt)
 
-    def _mcp_started(self, event: Event) -> None:
+    def _mcp_started(self, event: DatedEvent) -> None:
         if event.daemon != "pacemakerd":
             return
         self._disown_preamble(MCP, event)
@@ -391,35 +391,35 @@ class RunTracker:
         attempt, self.attempt = self.attempt, None
         run = self._begin_run(event, event.daemon, MCP, event.pid)
         run.version = event.fields.get("version")
-        if attempt is not None and attempt.began is not None and get_time(event) - attempt.began < START_ATTEMPT_S:
+        if attempt is not None and attempt.began is not None and event.ts - attempt.began < START_ATTEMPT_S:
             run.began = attempt.began
             run.events = {**attempt.events, "started": event.id}
 
-    def _mcp_ready(self, event: Event) -> None:
+    def _mcp_ready(self, event: DatedEvent) -> None:
         run = self._get_open(MCP)
         if run is not None and run.ready is None:
             run.ready = event.ts
             run.events["ready"] = event.id
 
-    def _find_mcp(self, event: Event) -> DaemonRun:
+    def _find_mcp(self, event: DatedEvent) -> DaemonRun:
         run = self.current.get(MCP)
         if run is None or not (run.is_open or event.kind == "pacemakerd.exited" or self._follows_exit(run, event)):
             return self._begin_unannounced(event, MCP)
         return run
 
-    def _begin_unannounced(self, event: Event, role: str) -> DaemonRun:
+    def _begin_unannounced(self, event: DatedEvent, role: str) -> DaemonRun:
         """Begin a run whose banner is missing.  A pacemakerd may at least have logged its invocation."""
         run = self._begin_run(event, event.daemon, role, event.pid, known=False)
         if role == MCP and self.attempt is not None:
             run.began, run.events, self.attempt = self.attempt.began, dict(self.attempt.events), None
         return run
 
-    def _follows_exit(self, run: DaemonRun, event: Event) -> bool:
+    def _follows_exit(self, run: DaemonRun, event: DatedEvent) -> bool:
         """Return whether a line is of a pacemakerd that has just exited: syslog stamps later than the detail log."""
         is_own = run.how in ("stopped", "exited") and event.pid is not None and event.pid == run.pid
-        return is_own and run.ended is not None and event.ts is not None and event.ts - run.ended < TRAILING_LINES_S
+        return is_own and run.ended is not None and event.ts - run.ended < TRAILING_LINES_S
 
-    def _mcp_stopping(self, event: Event) -> None:
+    def _mcp_stopping(self, event: DatedEvent) -> None:
         if event.daemon != "pacemakerd":
             return
         run = self._find_mcp(event)
@@ -427,7 +427,7 @@ class RunTracker:
             run.stopping = event.ts
             run.events["stopping"] = event.id
 
-    def _mcp_stopped(self, event: Event) -> None:
+    def _mcp_stopped(self, event: DatedEvent) -> None:
         if event.daemon != "pacemakerd":
             return
         if event.kind == "pacemakerd.exited" and self._was_only_attempt(event.pid):
@@ -449,7 +449,7 @@ class RunTracker:
         tried += [run for run in self.runs[self.first_of_boot :] if run.role == MCP and run.how == "refused"]
         return pid is not None and any(run.pid == pid for run in tried)
 
-    def _mcp_refused(self, event: Event) -> None:
+    def _mcp_refused(self, event: DatedEvent) -> None:
         attempt = self.attempt or self._make_attempt(event)
         self.attempt = None
         attempt.events["refused"] = event.id
@@ -458,11 +458,11 @@ class RunTracker:
 
     # ------------------------------------------------------------------ children
 
-    def _parse_child(self, event: Event) -> tuple[str, str, int | None]:
+    def _parse_child(self, event: DatedEvent) -> tuple[str, str, int | None]:
         child = event.fields.get("child", "")
         return child, daemons.get_role(child), parse_int(event.fields.get("pid"))
 
-    def _forked(self, event: Event) -> None:
+    def _forked(self, event: DatedEvent) -> None:
         child, role, pid = self._parse_child(event)
         if not role:
             return
@@ -475,7 +475,7 @@ class RunTracker:
             run = self._begin_run(event, child, role, pid)
         run.parent = run.forked_by = parent.id
 
-    def _begin_unforked(self, event: Event, daemon: str, role: str, pid: int | None) -> DaemonRun:
+    def _begin_unforked(self, event: DatedEvent, daemon: str, role: str, pid: int | None) -> DaemonRun:
         """Begin the run of a child whose fork was not seen."""
         before = self.current.get(role)
         if before is not None and self.children.is_new(event._replace(pid=pid), before, self.current.get(MCP)):
@@ -484,25 +484,25 @@ class RunTracker:
         self.children.date_fork(run, event, before, self.current.get(MCP))
         return run
 
-    def _child_stopping(self, event: Event) -> None:
+    def _child_stopping(self, event: DatedEvent) -> None:
         self.children.note_stop_request(event)
 
-    def _find_parent(self, event: Event) -> DaemonRun:
+    def _find_parent(self, event: DatedEvent) -> DaemonRun:
         """Return the run of the process that logged a fork or an adoption, and begin one if its banner is missing."""
         role = _get_parent_role(event)
         run = self.current.get(role)
         if run is None or not run.may_have_logged(event, TRAILING_LINES_S):
             self._end_silently(role)
             run = self._begin_unannounced(event, role)
-        if run.began is not None and event.ts is not None:  # syslog may have dated the banner later than the fork
+        if run.began is not None:  # syslog may have dated the banner later than the fork
             run.began = min(run.began, event.ts)
         return run
 
-    def _is_parent_stopping(self, event: Event) -> bool:
+    def _is_parent_stopping(self, event: DatedEvent) -> bool:
         parent = self.current.get(_get_parent_role(event))
         return parent is not None and parent.stopping is not None
 
-    def _adopted(self, event: Event) -> None:
+    def _adopted(self, event: DatedEvent) -> None:
         child, role, pid = self._parse_child(event)
         if not role:
             return
@@ -513,7 +513,7 @@ class RunTracker:
         run.events["adopted"] = event.id
         run.parent = self._find_parent(event).id
 
-    def _find_ending_child(self, event: Event) -> DaemonRun | None:
+    def _find_ending_child(self, event: DatedEvent) -> DaemonRun | None:
         child, role, pid = self._parse_child(event)
         if not role:
             return None
@@ -525,17 +525,17 @@ class RunTracker:
                 return old if old.how in ("running", "lost") else None
         return self._begin_unforked(event, child, role, pid)
 
-    def _child_exited(self, event: Event) -> None:
+    def _child_exited(self, event: DatedEvent) -> None:
         if (run := self._find_ending_child(event)) is not None:
             run.status = parse_int(event.fields.get("status"))
             ordered = self._is_parent_stopping(event) or event.kind == "child.stop_confirmed"
             run.end(event, "stopped" if ordered else "exited")
 
-    def _child_failed(self, event: Event) -> None:
+    def _child_failed(self, event: DatedEvent) -> None:
         if (run := self._find_ending_child(event)) is not None:
             run.end(event, "exited", sign=EndSign.FATAL_FAILURE)
 
-    def _child_signalled(self, event: Event) -> None:
+    def _child_signalled(self, event: DatedEvent) -> None:
         if (run := self._find_ending_child(event)) is not None:
             run.signal = parse_int(event.fields.get("signal"))
             ordered = self._is_parent_stopping(event) and run.signal in (None, 15)
@@ -543,12 +543,12 @@ class RunTracker:
 
     # ------------------------------------------------------------------ systemd
 
-    def _unit_exited(self, event: Event) -> None:
+    def _unit_exited(self, event: DatedEvent) -> None:
         unit = event.fields.get("unit", "")
         role = {"corosync.service": MESSAGING, "pacemaker.service": MCP}.get(unit)
         run = self.current.get(role or "")
         if run is None or not run.is_open:
-            if run and run.how == "lost" and run.ended and abs(get_time(event) - run.ended) < TRAILING_LINES_S:
+            if run and run.how == "lost" and run.ended and abs(event.ts - run.ended) < TRAILING_LINES_S:
                 run.how = "killed"
                 run.events["ended"] = event.id
             return
@@ -561,7 +561,7 @@ class RunTracker:
             run.status = status
             run.end(event, "failed" if run.ready is None else "exited")
 
-    HANDLERS: ClassVar[dict[str, Callable[[RunTracker, Event], None]]] = {
+    HANDLERS: ClassVar[dict[str, Callable[[RunTracker, DatedEvent], None]]] = {
         "corosync.started": _messaging_started,
         **dict.fromkeys(STARTING_KINDS, _messaging_starting),
         "corosync.synced": _messaging_ready,

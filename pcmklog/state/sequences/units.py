@@ -3,6 +3,7 @@
 import re
 from dataclasses import dataclass, field
 
+from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import LEAD_UP_S, RETRY_GAP_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -87,7 +88,7 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         if event.node is None or name is None or not is_severe(event):
             continue
         known = found.setdefault((event.node, name), [])
-        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > RETRY_GAP_S:
+        if not known or measure_gap(known[-1].events[-1].ts, event.ts) > RETRY_GAP_S:
             known.append(UnitFailure(event.node, name))
         known[-1].events.append(event)
     if not found:
@@ -145,12 +146,14 @@ def classify_unit_failure(store: Store, event: Event) -> FailureKind | None:
     """Return how the start of a unit failed, according to a message about its failure; None if it had been running."""
     if event.kind in STATED_START_FAILURES:
         return FailureKind.UNIT_FAILED
-    start = _index_starts(store).get(name_service(event) or "", TimeIndex(())).last(event.node or "", event.ts or 0.0)
+    if event.ts is None:
+        return None
+    start = _index_starts(store).get(name_service(event) or "", TimeIndex(())).last(event.node or "", event.ts)
     if start is None or not is_severe(event):
         return None
     if start.kind == "unit.starting":
         return FailureKind.UNIT_FAILED
-    return FailureKind.UNIT_ENDED_EARLY if (event.ts or 0.0) - start.ts <= FAILED_START_S else None
+    return FailureKind.UNIT_ENDED_EARLY if event.ts - start.ts <= FAILED_START_S else None
 
 
 def _was_starting(store: Store, failure: UnitFailure) -> bool:

@@ -74,7 +74,12 @@ def _refine_whole_seconds(runs: Sequence[DaemonRun]) -> None:
     clean = (run for run in runs if run.role == MCP and run.how == "stopped" and run.id not in harmed)
     ends = {(run.node, run.ended // 1): run.ended for run in clean if run.ended and run.stopping and not run.status}
     for run in runs:
-        if run.role == MESSAGING and run.how == "stopped" and (end := ends.get((run.node, run.stopping or 0.0))):
+        if (
+            run.role == MESSAGING
+            and run.how == "stopped"
+            and run.stopping
+            and (end := ends.get((run.node, run.stopping)))
+        ):
             run.stopping, run.ended = end, max(run.ended or end, end)
 
 

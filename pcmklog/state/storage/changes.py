@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.windows import MOUNT_S, SYSLOG_START_S
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.store import Store, once
 
@@ -60,10 +60,9 @@ def find_uptime(store: Store, node: str, at: float) -> tuple[float, float]:
     return last - SYSLOG_START_S, min((ts for ts in boots if ts > at), default=inf)
 
 
-def select_events(store: Store, node: str, since: float, until: float, *kinds: str) -> list[Event]:
+def select_events(store: Store, node: str, since: float, until: float, *kinds: str) -> list[DatedEvent]:
     """Return the events of some kinds that a node logged in a time range."""
-    events = store.events(*kinds, node=node) if store.has(*kinds) else ()
-    return [event for event in events if event.ts is not None and since <= event.ts <= until]
+    return [event for event in store.dated_events(*kinds, node=node) if since <= event.ts <= until]
 
 
 @once
@@ -74,18 +73,18 @@ def _map_changes(store: Store) -> dict[str, list[StorageChange]]:
         for way in ("came", "went")
         for kind in layer.get(way, ())
     }
-    by_node: dict[str, list[Event]] = {}
-    for event in store.events(*kinds, MOUNT_REQUESTED) if store.has(*kinds) else ():
-        if event.node and event.ts is not None:
+    by_node: dict[str, list[DatedEvent]] = {}
+    for event in store.dated_events(*kinds, MOUNT_REQUESTED) if store.has(*kinds) else ():
+        if event.node:
             by_node.setdefault(event.node, []).append(event)
     return {node: [*_read_changes(events, kinds)] for node, events in by_node.items()}
 
 
-def _read_changes(events: Iterable[Event], kinds: Mapping[str, tuple[str, str, bool]]) -> Iterator[StorageChange]:
+def _read_changes(events: Iterable[DatedEvent], kinds: Mapping[str, tuple[str, str, bool]]) -> Iterator[StorageChange]:
     """Yield the changes of one node.  The kernel's mount is that of an agent if no other agent was mounting."""
     requested: dict[str, float] = {}
     for event in events:
-        ts, fields = event.ts or 0.0, event.fields
+        ts, fields = event.ts, event.fields
         if event.kind == MOUNT_REQUESTED:
             requested[fields["dir"]] = ts
             continue

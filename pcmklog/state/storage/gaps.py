@@ -5,7 +5,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.common.windows import MONITOR_DELAY_S, ROUNDING_S
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.resources.tables import list_runs
@@ -33,7 +33,7 @@ class Gap(NamedTuple):
     is_own: bool
     is_only: bool
     provider: UnitJob | None = None
-    io_error: Event | None = None
+    io_error: DatedEvent | None = None
 
 
 class PathLoss(NamedTuple):
@@ -83,7 +83,7 @@ def find_early_removal(store: Store, node: str, stack: Stack, failed: float) -> 
     devices = stack.list_names("filesystem") | stack.list_names("disk")
     errors = select_events(store, node, max(booted, logout.ts - MONITOR_DELAY_S), until, *IO_ERRORS)
     error = next((event for event in errors if event.fields.get("device", "").rstrip(",") in devices), None)
-    if error and (error.ts or 0.0) < logout.ts - DEVICE_SETTLING_S:  # it had failed before
+    if error and error.ts < logout.ts - DEVICE_SETTLING_S:  # it had failed before
         return None
     is_only = not any(layer == "session" for layer, _ in map_present(changes))
     removed = {(change.layer, change.name) for change in gone} & stack.parts
@@ -98,19 +98,19 @@ def find_early_removal(store: Store, node: str, stack: Stack, failed: float) -> 
 def find_path_loss(store: Store, node: str, stack: Stack, began: float, failed: float) -> PathLoss | None:
     """Return the map that had no path during an operation; one of unknown use only if it had just lost the last."""
     booted, _ = find_uptime(store, node, failed)
-    lost: dict[str, Event] = {}
+    lost: dict[str, DatedEvent] = {}
     for event in select_events(store, node, booted, failed, "storage.lost", "storage.paths_left", "block.path_added"):
         if event.kind == "storage.lost" and "map" in event.fields:
             lost.setdefault(event.fields["map"], event)
-        elif (event.ts or 0.0) < began:
+        elif event.ts < began:
             lost.pop(event.fields.get("map", ""), None)
     own = [name for name in lost if ("map", name) in stack.parts]
     may_be_own = stack.has_disk and not (stack.list_names("disk") or _is_on_drbd(stack) or _has_map(stack))
-    recent = [name for name, event in lost.items() if may_be_own and (event.ts or 0.0) >= began - MONITOR_DELAY_S]
+    recent = [name for name, event in lost.items() if may_be_own and event.ts >= began - MONITOR_DELAY_S]
     if not (name := next(iter(own or recent), "")):
         return None
     event = lost[name]
-    return PathLoss(name, event.ts or 0.0, event.id, _trace_io(store, node, event, booted, failed), bool(own))
+    return PathLoss(name, event.ts, event.id, _trace_io(store, node, event, booted, failed), bool(own))
 
 
 def is_in_use(store: Store, node: str, stack: Stack, at: float) -> bool:
@@ -124,14 +124,14 @@ def is_in_use(store: Store, node: str, stack: Stack, at: float) -> bool:
 
 
 def _trace_io(
-    store: Store, node: str, loss: Event, booted: float, failed: float
+    store: Store, node: str, loss: DatedEvent, booted: float, failed: float
 ) -> Literal["queued", "failed", "unknown"]:
     name = loss.fields["map"]
     events = select_events(
         store, node, booted, failed, "block.map_loaded", "block.queueing_limited", "block.queueing_ended"
     )
     own = [event for event in events if event.fields["map"] == name]
-    kinds = {event.kind for event in own if (event.ts or 0.0) >= (loss.ts or 0.0) - ROUNDING_S}
+    kinds = {event.kind for event in own if event.ts >= loss.ts - ROUNDING_S}
     if "block.queueing_ended" in kinds:
         return "failed"
     logged = ["queue_if_no_path" in event.fields["table"] for event in own if "table" in event.fields]

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.model import Event, Line
+from pcmklog.model import DatedEvent, Event, Line
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -129,7 +129,7 @@ def _list_loops(store: Store, node: str, stack: Stack, since: float, until: floa
     """Yield the loop devices that were set up since the mount, but not those of snaps or of images elsewhere."""
     attached = select_events(store, node, since, until, "block.loop_attached")
     for name, event in {f"loop{event.fields['number']}": event for event in attached}.items():
-        ts = event.ts or 0.0
+        ts = event.ts
         mounts = [change for change in list_storage_changes(store, node, ts, until) if change.name == name]
         units = read_unit_changes(store, node, ts - DEVICE_SETTLING_S, ts + DEVICE_SETTLING_S, with_mounts=True)
         is_snap = any("snap-" in unit.unit or ", revision " in unit.description for unit in units)
@@ -152,7 +152,7 @@ def _list_logged_uses(
 ) -> Iterator[Holder]:
     """Yield the swap files and exports that came into use since the mount; their end is not logged."""
     for event in reversed(select_events(store, node, *span, "block.swap_added", "block.export_used")):
-        kind, path, ts = "swap" if event.kind == "block.swap_added" else "export", event.fields["path"], event.ts or 0.0
+        kind, path, ts = "swap" if event.kind == "block.swap_added" else "export", event.fields["path"], event.ts
         if stack.contains(path) and not (
             serves_nfs(cib) if kind == "export" else path in _list_typed_paths(store, node, ("swapoff",), ts, span[1])
         ):
@@ -175,16 +175,16 @@ def _list_resisting(store: Store, node: str, stack: Stack, began: float, ended: 
     """Yield the nested mount that the agent could not unmount, and the processes that outlived its signals."""
     events = select_events(store, node, began, ended, "agent.signalled", "agent.complained")
     first: dict[tuple[str, str], float] = {}
-    last: dict[str, tuple[Event, str]] = {}
+    last: dict[str, tuple[DatedEvent, str]] = {}
     for event in (event for event in events if _is_of(event, stack)):
-        ts, is_last = event.ts or 0.0, (event.ts or 0.0) >= ended - STUCK_S
+        ts, is_last = event.ts, event.ts >= ended - STUCK_S
         if is_last and (found := UNMOUNT.search(event.text)) and found[1].startswith(f"{stack.mount_point}/"):
             yield Holder("mount", found[1], event.id, found[1], ts, is_current=True)
         elif row := PROCESS.match(event.fields.get("process", "")):
             last[row["pid"]] = event, f"{row['pid']} ({row['command'].split()[0]})" if row["command"] else row["pid"]
             first.setdefault((row["pid"], event.fields["signal"]), ts)
     for pid, (event, name) in last.items():
-        ts = event.ts or 0.0
+        ts = event.ts
         is_blocked = ts - first.get((pid, "KILL"), inf) >= DEVICE_SETTLING_S
         if ts >= ended - STUCK_S and (is_blocked or ts - first.get((pid, "TERM"), inf) >= STUCK_S):
             kind = "blocked-process" if is_blocked else "slow-process"

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_between
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.failures import find_failures
@@ -67,5 +68,5 @@ def _name_resource(event: Event) -> str:
 
 def _has_failed(store: Store, held: HeldUnmount) -> bool:
     stops = (row for row in find_failures(store) if (row.node, row.task) == (held.node, "stop"))
-    times = (row.ts or 0.0 for row in stops if strip_instance(row.rsc) == held.resource)
-    return any(held.began <= ts <= held.ended + NEXT_ATTEMPT_S for ts in times)
+    times = (row.ts for row in stops if strip_instance(row.rsc) == held.resource)
+    return any(is_between(ts, held.began, held.ended + NEXT_ATTEMPT_S) for ts in times)

@@ -9,6 +9,8 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after, unknown_first
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.grading.first_failure import find_first_failure
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims import AnyClaim
@@ -83,8 +85,8 @@ class Chains(NamedTuple):
             return False
         own = [claim for claim in self.restart if claim.role == "cause"]
         reasons = (classify_reason(claim.quote) for claim in own if isinstance(claim, ProgramLogged))
-        failed = inf if self.fault.at is None else self.fault.at + causes.STAMP_SLACK
-        is_later = any((claim.at or 0.0) > failed for claim in own if isinstance(claim, CHANGES))
+        failed = inf if self.fault.at is None else self.fault.at + ROUNDING_S
+        is_later = any(is_after(claim.at, failed) for claim in own if isinstance(claim, CHANGES))
         is_refused = any(is_meaning_of_line(claim, ["refusal"]) for claim in own)
         if is_later or is_refused or any(reason and reason.is_aftermath for reason in reasons):
             return True
@@ -318,14 +320,14 @@ class Assessment:
         """Return what set the incident off; where a second chain has the cause, the first fault is among it."""
         first = None if self.diagnosis.is_trigger else find_first_failure(self.headline, self.findings)
         failed = first.at if first else None if self.incident.outages else get_time_of_effect(self.headline)
-        latest = inf if failed is None else failed + causes.STAMP_SLACK
+        latest = inf if failed is None else failed + ROUNDING_S
         claims = [claim for claim in self.diagnosis.select("trigger") if claim.at is None or claim.at <= latest]
         if self.root.code in causes.load_graph().automatic_stops:
             claims = [claim for claim in claims if not isinstance(claim, ShutdownRequested)]
         is_told = self.is_root_restated or self.is_root_on_absent_node or self.root in (self.headline, self.prolonging)
         if self.diagnosis.is_trigger and not (is_told or self.is_coincidence):
             claims.append(replace(self.cite_finding(self.root, self._find_basis()), role="trigger"))
-        return sorted(claims, key=lambda claim: claim.at or 0.0)
+        return sorted(claims, key=lambda claim: unknown_first(claim.at))
 
     def _split_causes(self) -> tuple[list[AnyClaim], list[AnyClaim]]:
         """Return the claims on the cause of the headline, and those on a root that is only near it in time.

@@ -2,8 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
+from operator import attrgetter
 
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import are_near, is_after, keep_dated_findings, unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
@@ -24,7 +26,7 @@ def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Findin
 
 def _is_awaited(failure: Finding, headline: Finding) -> bool:
     """Return whether the gravest finding is a wait that began before a failure, and names its resource already."""
-    is_later = (failure.at or 0.0) > (headline.at or inf)
+    is_later = is_after(failure.at, headline.at)
     return is_later and bool(failure.resources) and failure.resources == headline.resources
 
 
@@ -38,7 +40,7 @@ def find_second_fault(findings: Iterable[Finding], told: Sequence[Finding]) -> F
 def is_restated(first: Finding, headline: Finding) -> bool:
     """Return whether two findings are the same event, as two rules see it."""
     is_pair = f"{first.code} {headline.code}" in load_graph().same_event and first.node == headline.node
-    return is_pair and abs((first.at or inf) - (headline.at or 0.0)) <= SAME_MOMENT_S
+    return is_pair and are_near(first.at, headline.at, SAME_MOMENT_S)
 
 
 def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Iterator[Finding]:
@@ -47,7 +49,7 @@ def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Ite
     own = [finding for finding in findings if finding.code in codes and _classify(finding) not in seen]
     own = [finding for finding in own if finding.severity in GRAVE or not finding.caused_by]
     own = [finding for finding in own if not any(is_restated(other, finding) for other in told)]
-    own.sort(key=lambda finding: ("aborted" in finding.extra, -(finding.at or 0.0)))
+    own.sort(key=lambda finding: ("aborted" in finding.extra, -unknown_first(finding.at)))
     firsts = {finding.code: finding for finding in own}
     yield from [firsts[code] for code in codes if code in firsts and firsts[code].severity != "info"][:MAX_MAIN_FACTS]
 
@@ -55,8 +57,10 @@ def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Ite
 def list_last_repeat(root: Finding, findings: Iterable[Finding], told: Sequence[Finding]) -> list[Finding]:
     """Return the last time that a start or stop failed like the first one, without following from it."""
     alike = (finding for finding in findings if finding.code == root.code and root.code in load_graph().retried)
-    later = (finding for finding in alike if not finding.caused_by and (finding.at or 0.0) > (root.at or inf))
-    return sorted((finding for finding in later if finding not in told), key=lambda finding: finding.at or 0.0)[-1:]
+    later = (finding for finding in alike if not finding.caused_by and is_after(finding.at, root.at))
+    return sorted((finding for finding in later if finding not in told), key=lambda finding: unknown_first(finding.at))[
+        -1:
+    ]
 
 
 def _classify(finding: Finding) -> tuple[str, bool]:
@@ -69,7 +73,7 @@ def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:
     if not first.daemon or first.variant not in load_graph().from_outside:
         return []
     alike = (finding for finding in findings if (finding.code, finding.variant) == (first.code, first.variant))
-    dated = sorted((finding for finding in alike if finding.at), key=lambda finding: finding.at or 0.0)
-    rows = split_runs(dated, lambda last, finding: (finding.at or 0.0) - (last.at or 0.0) <= SERIES_S)
+    dated = sorted(keep_dated_findings(alike), key=attrgetter("at"))
+    rows = split_runs(dated, lambda last, finding: finding.at - last.at <= SERIES_S)
     own = next((row for row in rows if any(finding is first for finding in row)), [])
-    return own if len({(finding.node, finding.daemon) for finding in own}) > 1 else []
+    return [*own] if len({(finding.node, finding.daemon) for finding in own}) > 1 else []

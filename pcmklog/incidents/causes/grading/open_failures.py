@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.times import is_before
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.claims.grades import is_root_cause, is_symptom
@@ -41,5 +42,5 @@ def list_relapses(
         return
     for one in (one for one in findings if is_service_end(one) and not one.caused_by and one.node not in places):
         arrivals = (row for row in outages if row.resource in one.resources and row.source != one.node == row.target)
-        if is_symptom(one) and any(row.ended and row.ended < (one.at or 0.0) for row in arrivals):
+        if is_symptom(one) and any(is_before(row.ended, one.at) for row in arrivals):
             yield one

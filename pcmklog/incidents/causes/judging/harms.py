@@ -97,7 +97,7 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
     alive = (failure.last_good_monitor or failure.subject.began) - wait_s * bool(timed_out) if kind == "run" else None
     worked = max((one.at for one in successes if one.at < at), default=-inf)
     own = (one for one in find_failures(store) if strip_instance(one.rsc) == name)
-    attempts = [one for one in own if worked < (one.ts or 0.0) <= at + LEAD_UP_S]
+    attempts = [one for one in own if one.ts is not None and worked < one.ts <= at + LEAD_UP_S]
     places = {one.node for one in attempts if one.task == "start"}  # a busy node alone may run into a timeout
     mounts = {one.resource: one for one in failure.mounts if one.resource != name}
     needs = [*(_list_running_needs(failure, at) if alive else ()), *failure.needs, *_list_own_names(failure)]

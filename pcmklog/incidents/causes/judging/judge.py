@@ -298,7 +298,7 @@ class _Trial:
     def _was_taken_back(self) -> bool:
         """Return whether a dated command undid just this change after the harm."""
         harm, change = self.harm, self.change
-        until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else 0.0)
+        until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else -inf)
         undos = (one for one in self.history.list_between(harm.at, until) if one.node == change.node)
         return any(undoes(one, change) and (one.kind != "written" or restores(one, change)) for one in undos)
 

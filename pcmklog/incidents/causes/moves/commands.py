@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import chain
 from math import inf
 
+from pcmklog.common.times import are_near, is_after
 from pcmklog.common.windows import COMMAND_EFFECT_S, RECENT_ACTIVITY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
@@ -51,7 +52,7 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
         return None
     is_trigger = question.began is not None and abs(question.began - change.ts) <= COMMAND_EFFECT_S
     stops = (find_shutdown(case.store, row.source, row.began + ROUNDING_S) for row in case.incident.outages)
-    is_trigger &= not any(run and (run.stopping or 0.0) > change.ts + ROUNDING_S for run in stops)  # that set it off
+    is_trigger &= not any(run and is_after(run.stopping, change.ts + ROUNDING_S) for run in stops)  # that set it off
     is_trigger &= not has_started_since(case, change.ts)
     change = narrow_change(change, question.ids)
     claim = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
@@ -101,7 +102,7 @@ def find_unit_commands(case: Case, question: WhoRanUnit) -> Link | None:
     direct = (one for one in recent if is_command_of_kind(one.subject, "starts_or_stops_unit"))
     upgrades = (one for one in naming if one.kind == "package" and one.ts >= at - UPGRADE_S)
     boots = case.store.events("system.booted", "kernel.booted", node=question.node)
-    has_booted = any(abs((event.ts or 0.0) - at) <= COMMAND_EFFECT_S for event in boots)
+    has_booted = any(are_near(event.ts, at, COMMAND_EFFECT_S) for event in boots)
     reboots = (one for one in activities if one.ts >= at - UPGRADE_S and is_command_of_kind(one.subject, "reboots"))
     claims = []
     stops = _list_own_stops(case, question) if question.has_ended else ()

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.times import is_before
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, Suspect, link_suspect
@@ -237,7 +238,7 @@ def _explain_local_cib(store: Store, finding: Finding, schema: str, release: str
 
 def _explain_downgrade(store: Store, node: str | None, release: str, finding: Finding) -> Link | None:
     """Return that a node had run a newer Pacemaker before it started with this release."""
-    starts = (one for one in store.events("pacemakerd.started", node=node) if (one.ts or inf) < (finding.at or 0.0))
+    starts = (one for one in store.events("pacemakerd.started", node=node) if is_before(one.ts, finding.at))
     newer = [one for one in starts if version_key(one.fields.get("version")) > version_key(release)]
     if not (node and newer):
         return None

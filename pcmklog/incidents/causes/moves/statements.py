@@ -7,6 +7,7 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import keep_dated_findings
 from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S, SAME_RESULT_S
 from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy, name_subject
 from pcmklog.incidents.causes.configuration import (
@@ -183,14 +184,14 @@ def is_explained(case: Case, finding: Finding) -> bool:
 
 def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     """Return the lines that stand out near a failure, the best first."""
-    store, at = case.store, subject.finding.at or 0.0
+    store, at = case.store, subject.finding.at
     if subject.finding.severity == "warning" and not subject.is_operation:
         return ()
-    dated = [one for one in case.by_id.values() if one.at is not None]
-    near = (one for one in dated if abs((one.at or 0.0) - at) <= LEAD_UP_S)
+    dated = keep_dated_findings(case.by_id.values())
+    near = (one for one in dated if abs(one.at - at) <= LEAD_UP_S)
     numbers = {proof for one in (*case.findings, *near) for proof in one.evidence if isinstance(proof, int)}
     quoted = {event.text for event in store.known(numbers).values() if event.text}
-    troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
+    troubled = [one.at for one in dated if one.severity != "info"]
     own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
     own = [telling for telling in own if telling.is_cause or not has_complaint_ended(case, telling.line, at)]
     if own and own[0].is_cause and is_about_rival(own[0].line.message, subject):

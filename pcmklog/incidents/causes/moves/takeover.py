@@ -9,6 +9,7 @@ from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.times import is_after, is_between, keep_dated_findings, unknown_first
 from pcmklog.common.windows import COMMAND_EFFECT_S, LEAD_UP_S, LEFT_DOWN_S
 from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
@@ -242,7 +243,7 @@ def _find_barring_failure(case: Case, reason: Reason) -> Finding | None:
         if strip_instance(one.resources[0]) == (reason.subject or reason.resource) and one.at is not None
         if one.at - LEAD_UP_S <= reason.at <= (one.until or one.at) + NODE_GONE_S
     )
-    return max(own, key=lambda one: one.at or 0.0, default=None)
+    return max(own, key=lambda one: unknown_first(one.at), default=None)
 
 
 def _lift_reasons(
@@ -329,7 +330,7 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
     """Yield the change of the node attribute on which a root rests: the trigger, unless another fault came first."""
     if row := find_attribute_change(case.store, blockage):
         is_first = find_blockage(case.store, case.by_id[case.incident.root]) == blockage
-        role: Role = "trigger" if is_first and (blockage.at or 0.0) - get_time(row) <= COMMAND_EFFECT_S else "before"
+        role: Role = "trigger" if is_first and not is_after(blockage.at, get_time(row) + COMMAND_EFFECT_S) else "before"
         yield cite_assignment(row, role)
 
 
@@ -357,10 +358,10 @@ def _explain_closed_nodes(case: Case) -> Iterator[Link]:
         (strip_instance(name), one.at) for one in case.findings if one.operation and one.at for name in one.resources
     }
     for blockage in (one for one in find_blockages(case.store) if one.intent == "failure") if failed else ():
-        since, until = (blockage.at or 0.0) - LEAD_UP_S, blockage.until or inf
+        since, until = unknown_first(blockage.at) - LEAD_UP_S, blockage.until or inf
         ends = [row.ended or inf for row in case.incident.outages if row.resource in blockage.resources]
         was_back = max(ends, default=inf) < (blockage.at or -inf)  # then another node did take over
-        if not was_back and any(name in blockage.resources and since <= (at or 0.0) <= until for name, at in failed):
+        if not was_back and any(name in blockage.resources and is_between(at, since, until) for name, at in failed):
             barred = {reason.node for reason in blockage.roots if reason.kind in FAILED}
             others = [one for one in rank_roots(blockage) if one.node not in barred and one.kind not in NODE_GONE]
             for reason in others[:1] if barred and None not in barred else ():
@@ -459,7 +460,7 @@ def _find_unjoined_nodes(case: Case, at: float) -> dict[str, Away]:
                 is_lasting = blockage.is_present and run.how == "running"
                 away = Away(node, "not joined", run.began, run.began_event, is_lasting=is_lasting)
                 failure = _find_failure(case, away)
-                found |= {node: away} if failure and (failure.at or 0.0) <= at else {}
+                found |= {node: away} if failure and not is_after(failure.at, at) else {}
     return found
 
 
@@ -502,9 +503,7 @@ def _is_only_blocker(case: Case, at: float) -> bool:
 
 def _find_failure(case: Case, away: Away) -> Finding | None:
     """Return the first finding about the failed start of a node, or about the Pacemaker that did not join."""
-    own = (
-        one for one in case.by_id.values() if one.node == away.node and one.severity != "info" and one.at is not None
-    )
+    own = keep_dated_findings(one for one in case.by_id.values() if one.node == away.node and one.severity != "info")
     near: list[Finding] = []
     if away.failure:
         at = away.failure.at
@@ -513,10 +512,10 @@ def _find_failure(case: Case, away: Away) -> Finding | None:
         )
     elif away.how == "not joined":
         faults = (one for one in own if one.severity != "warning" and not one.resources)
-        near += (one for one in faults if -NODE_GONE_S <= (one.at or 0.0) - away.since <= LEAD_UP_S)
+        near += (one for one in faults if -NODE_GONE_S <= one.at - away.since <= LEAD_UP_S)
     elif away.how == "no pacemaker" and is_left_out_by_boot(case.store, away):
         root = case.by_id[case.incident.root]
-        is_of_boot = 0 <= (root.at or 0.0) - (away.restarted or inf) <= NODE_GONE_S
+        is_of_boot = away.restarted is not None and is_between(root.at, away.restarted, away.restarted + NODE_GONE_S)
         near += [root] if root.node == away.node and root.code in load_graph().lasting and is_of_boot else []
     first = (one for one in near if not any(cause in near for cause in list_ancestors(one, case.by_id)))
     return min(first, key=is_seldom_root, default=None)

@@ -226,7 +226,10 @@ def _find_join(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     lives = [
         life
         for life in store.table("life")
-        if life.role == "controller" and life.node in plan.nodes and earlier < (life.began or 0.0) <= plan.transition.ts
+        if life.role == "controller"
+        and life.node in plan.nodes
+        and life.began is not None
+        and earlier < life.began <= plan.transition.ts
     ]
     if lives:
         support = cite("inferred", lives[-1].began_event, lives[-1].began, lives[-1].node)

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from math import inf
 
+from pcmklog.common.times import is_before, unknown_first
 from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
@@ -12,7 +13,7 @@ from pcmklog.incidents.causes.questions import Case, Link, WhoStopped, WhyNoTake
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, WaitsForAll, conclude
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.divergence.attempts import is_in_startup
@@ -42,14 +43,14 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     if not waits:
         return None
     first, node = waits[0], waits[0].node or ""
-    if not (awaited := map_awaited_nodes(store, node, first.ts or 0.0)):
+    if not (awaited := map_awaited_nodes(store, node, unknown_first(first.ts))):
         return None
     missing = [*awaited]
     values = {"node": missing[0], "missing": listing(missing), "waiting": node}
     is_seen = awaited[missing[0]]
     # After a split, a peer without logs may have fenced this node and run the services: the wait is then an effect.
     splits = (event for event in store.events("totem.token_lost", node=node) if event.id in evidence)
-    is_effect = not is_seen and any((event.ts or inf) < (first.ts or 0.0) for event in splits)
+    is_effect = not is_seen and any(is_before(event.ts, first.ts) for event in splits)
     support = cite("logged", first.id, first.ts, node)
     fault = next((own for own in (case.by_id[case.incident.root], *case.findings) if own.node in awaited), None)
     if fault and fault.code.startswith(load_graph().of_startups) and is_in_startup(store, fault):
@@ -129,7 +130,7 @@ def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | N
         run = find_last_run(store, node, MESSAGING, at)
         if run and run.began and not any(one.ts >= run.began - CLIENT_RESTART_S for one in changes):
             changes = []  # what systemd logged is of an earlier run
-        signs = [one for one in store.events(*DEVICE_SIGNS, node=node) if one.ts is not None and one.ts <= at]
+        signs = [one for one in store.dated_events(*DEVICE_SIGNS, node=node) if one.ts <= at]
         if claim := explain_missing_vote([one for one in changes if one.ts <= at], signs, at):
             is_back = any(one.ts > at and one.action == "started" and _is_device(one) for one in changes)
             why = claim.get_value("why")
@@ -139,7 +140,7 @@ def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | N
     return None
 
 
-def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], at: float) -> Concluded | None:
+def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[DatedEvent], at: float) -> Concluded | None:
     """Return why a node had no vote of the device, by its units and the `signs` of a running client up to a time.
 
     The unit of the client requires that of Corosync: it stops with it, but does not start with it.
@@ -147,8 +148,8 @@ def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], 
     own = next((one for one in reversed(changes) if _is_device(one)), None)
     starts = (one for one in reversed(changes) if one.action == "starting" and one.name in COROSYNC_UNIT)
     last = own or next(starts, None)
-    if signs and (last is None or (signs[-1].ts or 0.0) > last.ts):
-        sign, ages = signs[-1], [at - (one.ts or 0.0) for one in signs if one.kind == CONNECT_FAILED]
+    if signs and (last is None or signs[-1].ts > last.ts):
+        sign, ages = signs[-1], [at - one.ts for one in signs if one.kind == CONNECT_FAILED]
         is_older = any(
             COMMAND_EFFECT_S < age <= 3 * COMMAND_EFFECT_S for age in ages
         )  # else one fault may have cut off both

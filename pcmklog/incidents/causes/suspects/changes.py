@@ -6,6 +6,7 @@ from functools import partial
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
@@ -261,7 +262,9 @@ def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict], history: ChangeHist
 def find_change_of_device(case: Case, device: str, before: float) -> Link | None:
     """Return the change since which a fence device has failed, as the cause of a failed fencing."""
     own = (one for one in case.by_id.values() if one.operation and one.resources[:1] == (device,) and one.quote)
-    finding = max((one for one in own if one.at and one.at < before), key=lambda one: one.at or 0.0, default=None)
+    finding = max(
+        (one for one in own if one.at and one.at < before), key=lambda one: unknown_first(one.at), default=None
+    )
     if (subject := describe_subject(case.store, finding) if finding else None) is None:
         return None
     failure = Failure(case, WhyFailed(subject, ()), has_spoken=True)

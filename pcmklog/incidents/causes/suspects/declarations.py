@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
@@ -81,7 +82,7 @@ def _find_begin(failure: Failure, misfit: Misfit) -> float:
 def _is_untried(failure: Failure, misfit: Misfit) -> bool:
     """Return whether the resource had a misfit when it failed, and had never started with it."""
     saved = find_input(failure.store, failure.at)
-    since, until = (saved.ts or 0.0, failure.at) if saved else (failure.at, inf)
+    since, until = (unknown_first(saved.ts), failure.at) if saved else (failure.at, inf)
     if any(since + ROUNDING_S < ts < until for ts in _list_change_times(failure, misfit)):
         return False  # the CIB is not that of the failure
     begin = _find_begin(failure, misfit)

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 
+from pcmklog.common.times import is_after, is_before, unknown_first
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.harms import describe_lone_start
@@ -76,7 +77,9 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     if entry is None:
         return Suspect(ruling, [claim], [make_remedy("check-address", node, values)])
     difference = next((one for one in compare_peer_files(store, node) if one.path == HOSTS), None)
-    modified = difference.modified if difference and old and old.ts < (difference.modified or 0) < new.ts else None
+    modified = difference.modified if difference else None
+    if not (old and is_after(modified, old.ts) and is_before(modified, new.ts)):
+        modified = None
     support = cite("inferred", entry.proof, modified, node)
     source = FileDiffers(path=HOSTS, quote=f"{entry.address} {entry.name}", **support)
     of_peers = {} if old else _find_address_on_peers(store, node, entry)
@@ -96,7 +99,7 @@ def _find_address_on_peers(store: Store, node: str, entry: HostsEntry) -> dict[s
 def _list_joined_runs(store: Store, node: str, bound: Sequence[BoundAddress]) -> list[float | None]:
     """Return the begins of the runs of a node's Corosync in which it saw other members."""
     views = [view.since for view in group_intervals(store, "members")[node] if len(view.value.split()) > 1]
-    begins = [*dict.fromkeys((one.run_began, one.run_began or 0.0) for one in bound)]
+    begins = [*dict.fromkeys((one.run_began, unknown_first(one.run_began)) for one in bound)]
     ends = [*(since for _, since in begins[1:]), float("inf")]
     return [run for (run, since), until in zip(begins, ends, strict=True) if any(since <= at < until for at in views)]
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.times import is_between, unknown_first
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
@@ -55,7 +56,7 @@ def name_missing(resource: Resource | None, exit_reason: str, *, is_not_installe
 def list_missing_software(failure: Failure) -> Iterator[Suspect]:
     """Yield what the node of a failed operation lacks, and the file of the agent if the executor could not run it."""
     results = (event for event in failure.events if "not installed" in event.text.lower())
-    result = min(results, key=lambda event: event.ts or 0.0, default=None)
+    result = min(results, key=lambda event: unknown_first(event.ts), default=None)
     has_own_words = any(one.meaning.is_own for one in failure.utterances) if result else False
     is_denied = "denied program" in failure.finding.extra  # then it may only look missing
     if failure.is_operation and failure.operation != "stop" and result and not (has_own_words or is_denied):
@@ -96,7 +97,7 @@ def find_execution_error(failure: Failure) -> Event | None:
     """Return the line in which the executor says that it could not run the agent of a failed operation."""
     events = list_execution_errors(failure.store, failure.name) if failure.is_operation else ()
     own = (event for event in events if failure.node in (None, event.node))
-    return next((event for event in own if failure.subject.began <= (event.ts or 0.0) <= failure.subject.until), None)
+    return next((event for event in own if is_between(event.ts, failure.subject.began, failure.subject.until)), None)
 
 
 def list_execution_errors(store: Store, name: str) -> Iterator[Event]:

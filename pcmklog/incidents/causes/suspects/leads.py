@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from math import inf
 
+from pcmklog.common.times import are_near
 from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.incidents.catalogue import explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.causes.citations import cite_update
@@ -103,7 +104,7 @@ class OpenCase:
         return any(
             not {lead.proof, *lead.lines}.isdisjoint(claim.evidence)
             or not names.isdisjoint(_list_paths_and_packages(claim))
-            or (is_of_cib and claim.role == "trigger" and abs((claim.at or 0.0) - (lead.at or inf)) <= TYPING_S)
+            or (is_of_cib and claim.role == "trigger" and are_near(claim.at, lead.at, TYPING_S))
             for claim in claims
         )
 

@@ -29,7 +29,7 @@ def list_start_states(case: Case) -> Iterator[Suspect]:
     if not forced:
         return
     settings = list_standby_settings(store)
-    node, (event, role) = min(forced.items(), key=lambda pair: pair[1][0].ts or 0.0)
+    node, (event, role) = min(forced.items(), key=lambda pair: pair[1][0].ts)
     support = cite("logged", event.id, event.ts, event.node)
     claims: list[AnyClaim] = [ProgramLogged(role=role, program="Pacemaker", quote=event.text, **support)]
     if setting := settings.get(node or ""):

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.common.times import is_between, require_time
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
@@ -82,7 +83,7 @@ def _list_coincidences(case: Case) -> Iterator[tuple[FencingRow, NodeLoss, float
         if is_wanted or any(at and at <= fell for at in missed):
             continue
         for row in own:
-            began = row.tried or 0.0
+            began = require_time(row.tried)
             ended = min(row.ended or inf if row.is_done else inf, began + ACTION_S)
             if row.target != loss.node and began - SAME_MOMENT_S <= fell <= ended + SAME_MOMENT_S:
                 yield row, loss, fell
@@ -100,7 +101,7 @@ def _has_outlived(store: Store, row: FencingRow) -> bool:
         return False
     since, until = (row.ended + seconds for seconds in OUTLIVED_S)
     starts = store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started", node=row.target)
-    if any(row.ended - ACTION_S <= (one.ts or 0.0) <= until + WANTED_S for one in starts):
+    if any(is_between(one.ts, row.ended - ACTION_S, until + WANTED_S) for one in starts):
         return False
     return (load_event_times(store)[row.target].last(before=until) or -inf) >= since
 

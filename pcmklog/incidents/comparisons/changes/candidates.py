@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import RECENT_ACTIVITY_S, RECENT_CHANGE_S
 from pcmklog.database.once import once
 from pcmklog.incidents.comparisons.busy_times import find_occasion
@@ -114,7 +115,7 @@ def list_later_candidates(store: Store, since: float, until: float) -> list[Cand
 
 
 def _get_time(candidate: Candidate) -> float:
-    return candidate.change.at or 0.0
+    return unknown_first(candidate.change.at)
 
 
 def _follows_from(effect: Candidate, dated: Sequence[Candidate]) -> bool:
@@ -205,7 +206,8 @@ def _describe_host_change(host: HostChange) -> Candidate | None:
     act = (host.command,) if host.command else (host.action, host.targets, host.arguments)
     change = RankedChange(at=host.ts, node=host.node, act=act, proof=host.proof)
     if line := host.command or host.equivalent:  # an equivalent command only serves to classify the task
-        activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
+        ts = host.latest if host.ts is None else host.ts
+        activity = Activity(ts, host.node, "command", "", line, host.proof, folder=host.folder)
         return _read_command(change, host, activity._replace(tool=host.tool, is_undated=host.ts is None))
     text = " ".join((*host.targets, host.detail))
     names = (NamedObject("name", target) for target in host.targets if not target.startswith("/"))

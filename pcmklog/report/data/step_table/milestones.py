@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce
@@ -228,7 +229,7 @@ def _read_resources(column: Column, milestone: Milestone) -> Cell | None:
     last_results = {row.resource: row for row in results}
     failed = {resource for resource, row in last_results.items() if not row.ok}
     stopped = [run for run in running if coalesce(run.stopped, inf) <= until and run.resource not in failed]
-    last = max(stopped, key=lambda run: run.stopped or 0.0, default=None)
+    last = max(stopped, key=lambda run: unknown_first(run.stopped), default=None)
     if last and len(stopped) == len(running):
         return Cell(last.stopped, last.stopped_event)
     return Cell(proof=last.stopped_event if last else None, words=[[f"{len(stopped)} of {len(running)}"]])

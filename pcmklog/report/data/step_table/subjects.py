@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.sequences.units import SequenceFailure, ShownUnit, UnitTimes
@@ -45,7 +46,8 @@ class Operation(NamedTuple):
     def began(self) -> float:
         """When it was requested, or else when it ended."""
         first = self.request or self.result
-        return first.ts if first else 0.0
+        assert first is not None  # an operation is known by one of the two
+        return first.ts
 
     def is_reported_by(self, finding: Finding) -> bool:
         """Return whether a finding is about the failure of this operation.  It may cite another line of that."""
@@ -164,7 +166,8 @@ def fill_units(columns: Sequence[Column], failing: Column, units: Sequence[Shown
         for column in columns:
             cells = (_describe_unit(times, kind) for unit in others if (times := unit.times.get(column.sequence.id)))
             if dated := sorted(
-                (cell for cell in cells if cell.at is not None and not cell.words), key=lambda cell: cell.at or 0.0
+                (cell for cell in cells if cell.at is not None and not cell.words),
+                key=lambda cell: unknown_first(cell.at),
             ):
                 column.cells[title] = Cell(dated[0].at, dated[0].proof, until=dated[-1].at)
         if len({unit.overlap for unit in others}) == 1:

@@ -6,6 +6,7 @@ Foreign text is never cut here: secrets are hidden later, and a part of one woul
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from pcmklog.common.times import is_after
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.comparisons import lead as leads
 from pcmklog.model import Finding
@@ -122,7 +123,7 @@ def _list_remarks(lead: leads.Lead) -> Iterator[str]:
     if isinstance(lead.subject, Change) and lead.subject.command:
         yield f"by: {FOLDER.sub('', lead.subject.command)}"
     if lead.times > 1:
-        since = f" since {clock(lead.first)}" * (lead.first is not None and lead.first + 1 < (lead.at or 0.0))
+        since = f" since {clock(lead.first)}" * (lead.first is not None and is_after(lead.at, lead.first + 1))
         yield f"{'routine, ' * lead.is_routine}{times(lead.times)}{since}"
     if lead.other_nodes:
         yield f"also on {list_first(lead.other_nodes, MAX_NODES)}"

@@ -12,7 +12,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S, EARLY_BOOT_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, group_rows
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent
 from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, read_runs
@@ -38,7 +38,7 @@ class LoggedBoot(NamedTuple):
 @once
 def read_boot_history(store: Store) -> list[LoggedBoot]:
     """Return the boots of all nodes in order of time."""
-    signs = [event for event in store.events(KERNEL, JOURNAL, SYSLOG, SYSTEMD) if event.node and event.ts is not None]
+    signs = [event for event in store.dated_events(KERNEL, JOURNAL, SYSLOG, SYSTEMD) if event.node]
     signs = [event for event in signs if event.kind != SYSTEMD or event.pid in (None, 1)]
     starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
     boots = []
@@ -47,12 +47,12 @@ def read_boot_history(store: Store) -> list[LoggedBoot]:
         for group in _group_by_boot(own):
             is_boot = any(event.kind in (KERNEL, SYSTEMD) or event.id in confirmed for event in group)
             if is_boot:
-                first_start = starts.first(node, _get_time(group[0]) - EARLY_BOOT_LINES_S, _get_time(group[0]))
+                first_start = starts.first(node, group[0].ts - EARLY_BOOT_LINES_S, group[0].ts)
                 boots.append(_date_boot(node, group, first_start.ts if first_start else inf))
     return sorted(boots, key=lambda boot: (boot.ts, boot.node))
 
 
-def _date_boot(node: str, signs: Sequence[Event], first_start: float) -> LoggedBoot:
+def _date_boot(node: str, signs: Sequence[DatedEvent], first_start: float) -> LoggedBoot:
     """Date a boot by its first line, or earlier.
 
     Corosync can start before the syslog daemon does, and a slow machine runs for long before its journal starts.
@@ -60,19 +60,19 @@ def _date_boot(node: str, signs: Sequence[Event], first_start: float) -> LoggedB
     first = signs[0]
     earliest = min(signs, key=_date_kernel_start)
     confirmation = next((sign.id for sign in signs if sign.kind in (KERNEL, SYSTEMD)), None)
-    if earliest is not first and _date_kernel_start(earliest) < _get_time(first) - SLACK_S:
+    if earliest is not first and _date_kernel_start(earliest) < first.ts - SLACK_S:
         return LoggedBoot(node, min(_date_kernel_start(earliest), first_start), (earliest.id, first.id), confirmation)
     return LoggedBoot(node, min(_date_kernel_start(first), first_start), (first.id,), confirmation)
 
 
-def _date_kernel_start(sign: Event) -> float:
+def _date_kernel_start(sign: DatedEvent) -> float:
     """Return when the kernel started, if a line says how long the boot took, and otherwise the time of the line."""
     duration = sign.fields.get("duration", "")
     before_kernel = sum(map(parse_boot_duration, BEFORE_KERNEL.findall(duration)))
-    return _get_time(sign) - parse_boot_duration(duration) + before_kernel
+    return sign.ts - parse_boot_duration(duration) + before_kernel
 
 
-def _list_confirmed_events(store: Store, node: str, signs: Sequence[Event]) -> set[int]:
+def _list_confirmed_events(store: Store, node: str, signs: Sequence[DatedEvent]) -> set[int]:
     """Return the signs that end a shutdown or an absence of a node, or after which its daemons were gone."""
     times = [shutdown.until for shutdown in list_host_shutdowns(store, node)]
     times += [absence.booted for absence in read_absences(store) if absence.node == node and absence.booted]
@@ -81,12 +81,12 @@ def _list_confirmed_events(store: Store, node: str, signs: Sequence[Event]) -> s
     return confirmed | {boot.event for boot in store.table("boot") if boot.node == node}
 
 
-def _group_by_boot(signs: Sequence[Event]) -> Iterator[list[Event]]:
-    group: list[Event] = []
+def _group_by_boot(signs: Sequence[DatedEvent]) -> Iterator[list[DatedEvent]]:
+    group: list[DatedEvent] = []
     for sign in signs:
         if sign.kind == SYSTEMD and (took := parse_boot_duration(sign.fields.get("duration", ""))):
             # systemd says when the boot began, so earlier signs belong to a boot that was cut short.
-            earlier = [other for other in group if not _is_within_boot(other, _get_time(sign) - took)]
+            earlier = [other for other in group if not _is_within_boot(other, sign.ts - took)]
             if earlier:
                 yield earlier
             group = group[len(earlier) :]
@@ -98,12 +98,12 @@ def _group_by_boot(signs: Sequence[Event]) -> Iterator[list[Event]]:
         yield group
 
 
-def _is_within_boot(sign: Event, began: float) -> bool:
-    return _get_time(sign) >= began - SLACK_S
+def _is_within_boot(sign: DatedEvent, began: float) -> bool:
+    return sign.ts >= began - SLACK_S
 
 
-def _begins_another_boot(sign: Event, group: Sequence[Event]) -> bool:
-    since_last = _get_time(sign) - _get_time(group[-1])
+def _begins_another_boot(sign: DatedEvent, group: Sequence[DatedEvent]) -> bool:
+    since_last = sign.ts - group[-1].ts
     if since_last <= SLACK_S:
         return False
     kinds = {other.kind for other in group}
@@ -111,7 +111,3 @@ def _begins_another_boot(sign: Event, group: Sequence[Event]) -> bool:
     # The journal starts twice in one boot: in the initial RAM disk, and again on the real root file system.
     is_repeated = sign.kind in kinds and (sign.kind != JOURNAL or SYSLOG in kinds)
     return is_finished or is_repeated or since_last > BOOT_S
-
-
-def _get_time(event: Event) -> float:
-    return event.ts or 0.0

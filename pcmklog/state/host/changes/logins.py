@@ -20,6 +20,7 @@ from itertools import chain
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.files.markers import LOGIN_WORDS, Marker
@@ -113,7 +114,7 @@ def read_logins(store: Store, places: Collection[Place], seen_until: float) -> I
         if ends := [*search_logs(store, rest, ENDING_WORDS)]:
             sessions = _pair([*hits, *ends])
     for change in chain((replace(session.change, until=session.end) for session in sessions), _read_sudo_shells(store)):
-        until = min(coalesce(change.until, inf), _find_boot_end(boots.get(change.node, ()), change.ts or 0.0))
+        until = min(coalesce(change.until, inf), _find_boot_end(boots.get(change.node, ()), unknown_first(change.ts)))
         yield replace(change, until=None if until == inf else until)
 
 

@@ -9,6 +9,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.times import unknown_first
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers.inventory import network, system
@@ -72,7 +73,7 @@ def find_inventory(store: Store, node: str | None, until: float = inf) -> Invent
     known = _get_cache(store)
     if node not in known:
         known[node] = _read_outputs(store, node)
-    logged = sorted(_find_announced_listeners(store, node, until), key=lambda one: -(one.logged_at or 0))
+    logged = sorted(_find_announced_listeners(store, node, until), key=lambda one: -unknown_first(one.logged_at))
     listeners = _drop_repeated([*(known[node].listeners or ()), *logged], attrgetter("port", "address", "program"))
     return known[node]._replace(listeners=listeners)
 

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from pcmklog import words
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import unknown_first
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_interface_errors
@@ -37,7 +38,7 @@ Statistics = dict[str, tuple[float, Line]]
 def measure_corosync(store: Store, node: str, since: float, until: float) -> Iterator[Measurement]:
     """Yield the pauses of Corosync and the failures of its links."""
     lives = [life for life in store.table("life") if life.node == node and life.role == "messaging"]
-    life = max(lives, key=lambda one: one.last or 0.0, default=None)
+    life = max(lives, key=lambda one: unknown_first(one.last), default=None)
     ran = (
         life is not None
         and life.ended is None

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import BASELINE_S, BURST_GAP_S, PEER_DISCOVERY_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Event
@@ -66,7 +67,7 @@ def find_pauses(store: Store) -> list[Pause]:
         for node, group in episodes
         if len(group) < GROWING or any(event.kind != "totem.paused" for event in group)
     ]
-    pauses.sort(key=lambda pause: pause.ended or 0.0)
+    pauses.sort(key=lambda pause: unknown_first(pause.ended))
     for place in [place for place, pause in enumerate(pauses) if not pause.is_short][-MAX_SEARCHED:]:
         pauses[place] = pauses[place]._replace(extent=_read_extent(store, pauses[place]))
     return pauses

@@ -29,7 +29,7 @@ def has_left_nothing(store: Store, fault: Finding) -> bool:
     if at is None or fault.resources or fault.daemon:
         return False
     onsets = (one.onset for one in find_node_losses(store) if one.node == node and one.onset)
-    onset = next((one for one in onsets if abs((one.earliest or one.ts) - (at or 0.0)) <= LOCAL_LOSS_REPORTS_S), None)
+    onset = next((one for one in onsets if abs((one.earliest or one.ts) - at) <= LOCAL_LOSS_REPORTS_S), None)
     if onset is None or onset.sign == "fencing":
         return False
     times = [event.ts for event in store.events(*TRACES, node=node)]

@@ -20,7 +20,7 @@ OFF = ("no", "n", "false", "off", "0")
 def find_disk_loss(store: Store, node: str, reset: float) -> Event | None:
     """Return the line with which sbd lost the disk for whose lack the node was reset."""
     return select_disk_loss(
-        [one for one in store.events(*KINDS, node=node) if 0 <= reset - (one.ts or 0) <= DISK_LOSS_TO_RESET_S]
+        [one for one in store.dated_events(*KINDS, node=node) if 0 <= reset - one.ts <= DISK_LOSS_TO_RESET_S]
     )
 
 

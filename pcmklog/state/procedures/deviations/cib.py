@@ -118,9 +118,11 @@ def find_running_rename(inspection: Inspection) -> Iterator[Misstep]:
     """Yield that a resource still ran under its old name, so that the cluster stopped it as an orphan."""
     store = inspection.store
     for rename in inspection.work.marks:
-        stops = (event for event in store.events("resource.stop_planned") if event.fields.get("rsc") == rename.old)
-        stop = next((event for event in stops if (event.ts or 0.0) >= rename.ts - 1), None)
-        if stop is None or stop.ts is None or inspection.work.select("disabled"):
+        stops = (
+            event for event in store.dated_events("resource.stop_planned") if event.fields.get("rsc") == rename.old
+        )
+        stop = next((event for event in stops if event.ts >= rename.ts - 1), None)
+        if stop is None or inspection.work.select("disabled"):
             continue
         ends = (make_end_of_maintenance(inspection, step) for step in inspection.work.select("maintenance"))
         values = {"old": rename.old, "new": rename.new, "resource": rename.new}

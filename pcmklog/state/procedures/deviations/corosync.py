@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_at_or_after, measure_gap
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
@@ -135,7 +136,7 @@ def find_early_reload(inspection: Inspection) -> Iterator[Misstep]:
 def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
     """Return whether a node last set up other links than its file has."""
     events = [*store.events("totem.link_configured", node=node)]
-    last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SAME_MOMENT_S}
+    last = {event.fields["link"] for event in events if measure_gap(event.ts, events[-1].ts) <= SAME_MOMENT_S}
     links = list_links(version.file)
     return bool(last and links) and last != links and _is_running(store, node)
 
@@ -185,7 +186,11 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     if keys[0].command and not inspection.work.select("all-stopped"):
         return  # the command itself is the cause on its node
     proof = next(
-        (event.id for event in list_packets_of_other_key(store) if (event.ts or 0.0) >= keys[0].ts - STEP_REACTION_S),
+        (
+            event.id
+            for event in list_packets_of_other_key(store)
+            if is_at_or_after(event.ts, keys[0].ts - STEP_REACTION_S)
+        ),
         None,
     )
     members = sorted(node.name for node in store.table("node") if node.name not in inspection.removed)

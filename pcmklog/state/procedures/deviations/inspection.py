@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.state.placement.history import Input, find_input, load_cib
@@ -42,7 +43,7 @@ class Inspection:
     @cached_property
     def _newest(self) -> Input | None:
         newest = find_input(self.store)
-        return newest if newest and (newest.ts or 0.0) >= self.work.marks[0].ts - SAME_MOMENT_S else None
+        return newest if newest and is_at_or_after(newest.ts, self.work.marks[0].ts - SAME_MOMENT_S) else None
 
     @cached_property
     def last_cib(self) -> Cib | None:

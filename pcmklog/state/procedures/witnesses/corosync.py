@@ -179,15 +179,17 @@ def _read_reloads(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]
 def _compare_links(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]:
     """Yield the links that came or went: a reload lists those that stay; a new one comes up, an old one is reset."""
     events = (
-        [*store.events("totem.link_configured", "knet.link_up", "knet.link_down", "knet.mtu_reset")] if reloads else []
+        store.dated_events("totem.link_configured", "knet.link_up", "knet.link_down", "knet.mtu_reset")
+        if reloads
+        else []
     )
     for reload in reloads:
         configured = reload.select("totem.link_configured")
         now = {event.fields["link"]: event for event in configured}
-        earlier = [event for event in events if (event.ts or inf) < reload.ts and event not in configured]
+        earlier = [event for event in events if event.ts < reload.ts and event not in configured]
         lists = [event for event in earlier if event.kind == "totem.link_configured"]
-        before = {event.fields["link"] for event in lists if (event.ts or 0.0) >= (lists[-1].ts or 0.0) - SAME_MOMENT_S}
-        soon = [event for event in events if 0 <= (event.ts or inf) - reload.ts <= STEP_REACTION_S]
+        before = {event.fields["link"] for event in lists if event.ts >= lists[-1].ts - SAME_MOMENT_S}
+        soon = [event for event in events if 0 <= event.ts - reload.ts <= STEP_REACTION_S]
         risen = {event.fields.get("link") for event in soon if event.kind == "knet.link_up"}
         is_newcomer = risen >= now.keys()  # all links to a node come up
         for link, event in now.items():

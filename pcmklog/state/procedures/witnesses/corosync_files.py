@@ -9,6 +9,7 @@ from math import inf
 from re import fullmatch
 from typing import NamedTuple
 
+from pcmklog.common.times import is_after
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.backups import BACKUP
@@ -136,7 +137,7 @@ def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[W
     # When a node leaves, all its links go down: one that did not, and was never up, is new.
     for link in sorted(links - lost.keys()) if lost and lost.keys() <= links else ():
         own = [event for event in events if event.fields["link"] == link]
-        if own and all(event.kind == "totem.link_configured" and (event.ts or 0.0) > at for event in own):
+        if own and all(event.kind == "totem.link_configured" and is_after(event.ts, at) for event in own):
             yield WorkStep(at, "link-added", own[0].id, subject=link)
 
 

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator
 
 from pcmklog.common.windows import SAME_MOMENT_S, SLOW_EFFECT_S
 from pcmklog.database.near import has_time_between
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent, Event
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
@@ -23,7 +23,7 @@ MAX_FALLS = 100  # the latest are examined
 
 def list_link_steps(store: Store) -> Iterator[WorkStep]:
     """Yield one step for each such interruption, however many nodes logged it."""
-    falls = sorted((event for event in store.events(*FALLS) if event.ts), key=lambda event: event.ts or 0.0)
+    falls = store.dated_events(*FALLS)
     mendings = read_mendings(store) if falls else {}
     seen: set[tuple[Activity | None, str]] = set()
     for fall in falls[-MAX_FALLS:]:
@@ -33,8 +33,8 @@ def list_link_steps(store: Store) -> Iterator[WorkStep]:
             yield step
 
 
-def _find_cut(store: Store, fall: Event, mending: Mending) -> WorkStep | None:
-    fell, nodes = fall.ts or 0.0, _list_ends(store, fall)
+def _find_cut(store: Store, fall: DatedEvent, mending: Mending) -> WorkStep | None:
+    fell, nodes = fall.ts, _list_ends(store, fall)
     cut = _find_last_command(store, nodes, fell - SLOW_EFFECT_S, fell)
     if cut is None or cut.node is None or mending.ts - fell > MAX_TEST_S:
         return None

@@ -118,7 +118,7 @@ class _NodeMounts:
         """Return the time and directory of the last mount of each resource, unless a later message shows its end."""
         mounts: dict[str, tuple[float, str]] = {}
         for event in self._events:
-            ts, unit = event.ts or 0.0, name_event_unit(self._store, event)
+            ts, unit = event.ts, name_event_unit(self._store, event)
             directory = "" if event.fields.get("device") else read_mount_point(unit)
             name = self._find_owner(event, unit)
             if event.kind in UNMOUNTS:

@@ -29,6 +29,7 @@ class Stray(NamedTuple):
 
 def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
     """Yield the starts that the cluster never noticed, of resources that it runs on another node in the end."""
+    end = find_coverage(store).find_end()
     for name in resources:
         place, service, units = (
             find_places(store).get(name),
@@ -38,7 +39,7 @@ def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
         if not (units and place and place.nodes and service) or service.form in ("clone", "promotable"):
             continue
         for node in (row.name for row in store.table("node") if row.has_logs and row.name not in place.nodes):
-            logged = find_outside_start(store, [name], [node], find_coverage(store).find_end() or 0.0)
+            logged = None if end is None else find_outside_start(store, [name], [node], end)
             unit, ts = (logged.unit, logged.ts) if logged else _find_typed_start(store, units, node)
             if unit and store.one(LATER_OPERATION, name, node, ts) is None:
                 yield Stray(name, unit.removesuffix(".service"), node)
@@ -51,8 +52,8 @@ def _find_typed_start(store: Store, units: Iterable[str], node: str) -> tuple[st
         text = FOLDER.sub("", command.text)
         words = {word.removesuffix(".service") for word in text.split()}
         if names & words and is_command_of_kind(text, "starts_or_stops_unit"):
-            boots = store.events("system.booted", "kernel.booted", node=node)
-            if words & {"start", "restart"} and all((one.ts or 0.0) < command.ts for one in boots):
+            boots = store.dated_events("system.booted", "kernel.booted", node=node)
+            if words & {"start", "restart"} and all(one.ts < command.ts for one in boots):
                 return min(names & words), command.ts
             break
     return "", inf

@@ -9,7 +9,7 @@ from pcmklog.common.windows import OPERATION_S, ROUNDING_S, USUAL_MONITOR_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Line
+from pcmklog.model import DatedEvent, Event, Line
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.parsers.software.facts import list_agents
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -118,8 +118,8 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
         return []
     if (newest := find_input(store)) and newest.has_status:
         return [*_list_started_earlier(store)]
-    last: dict[str, list[Event]] = {}
-    for event in (one for one in store.events("unit.started", "unit.failed") if one.ts is not None):
+    last: dict[str, list[DatedEvent]] = {}
+    for event in store.dated_events("unit.started", "unit.failed"):
         unit = name_event_unit(store, event)
         if event.kind == "unit.started":
             last[unit] = [event] if unit and CONTROLLED.search(event.text) else []
@@ -127,7 +127,7 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
             last[unit].append(event)
     told = {death.failed.id for death in find_unnoticed_deaths(store)} if newest else set()
     ends = (own for own in last.values() if len(own) > 1 and own[1].id not in told and _is_abandoned(store, own[1]))
-    seen = [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts or 0.0, None)]
+    seen = [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts, None)]
     return [*seen, *(_list_only_configured(store, newest.source) if newest else ())]
 
 
@@ -166,8 +166,8 @@ def _group_steps(store: Store) -> Mapping[str, Sequence[Row]]:
     return group_rows(store.rows(STEPS, UNIT_CLASSES, list_agents("mount"), *list_name_columns(store)), "resource")
 
 
-def _is_abandoned(store: Store, failed: Event) -> bool:
-    node, ts = failed.node or "", failed.ts or 0.0
+def _is_abandoned(store: Store, failed: DatedEvent) -> bool:
+    node, ts = failed.node or "", failed.ts
     has_reacted = any(
         row.node == node and row.ts >= ts - OPERATION_S and (row.task == "stop" or row.ts >= ts - ROUNDING_S)
         for row in read_witnesses(store).operations

@@ -10,6 +10,7 @@ from math import ceil
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import ROUNDING_S, STONITH_TIMEOUT_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.questions import Case, Link, WhoSet
@@ -65,7 +66,7 @@ def is_used_up(limit: Limit, error: str, lasted_s: float) -> bool:
 
 def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devices: Sequence[str]) -> Link | None:
     """Return the limit into which a fencing ran.  One that is not short is only a clue: the device may be dead."""
-    store, ended = case.store, attempt.ended or 0.0
+    store, ended = case.store, require_time(attempt.ended)
     began, chosen = attempt.tried or attempt.wanted or ended, find_input(store, ended) or find_input(store)
     cib = load_cib(store, chosen.source) if chosen else None
     errors = select_agent_errors(store, began, ended + ROUNDING_S)

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.common import packaged
+from pcmklog.common.times import is_after
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_change
 from pcmklog.incidents.causes.questions import Case, Link, WhoSet
@@ -32,7 +33,7 @@ def explain_missing_device(case: Case, target: str, at: float, tried: str) -> Li
     if answer is None or (tried in setup.devices and answer.cause != "no power"):
         return None
     ids = _list_settings(setup, answer)
-    is_dated = setup.input is not None and setup.input.is_exact and (setup.input.ts or 0.0) <= at
+    is_dated = setup.input is not None and setup.input.is_exact and not is_after(setup.input.ts, at)
     if not is_dated and find_origin(store, ids) != find_origin(store, ids, at):  # it was set so only afterwards
         return None
     proof = next(iter(setup.locate(*ids, *answer.ids)), None)

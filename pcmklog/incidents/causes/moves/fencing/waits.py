@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_at_or_after, is_between, require_time
 from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
@@ -35,9 +36,14 @@ def measure_wait(
     first = next((row for row in attempts if row.outcome == "failed" and row.ended is not None), None)
     if first is None:
         return None
-    began = first.tried or first.wanted or first.ended or 0.0
+    began = _find_begin(first)
     done = min((row.ended for row in attempts if row.is_done and row.ended and row.ended >= began), default=inf)
     return (first, None if done == inf else done - began) if done - began >= least_s else None
+
+
+def _find_begin(failed: FencingRow) -> float:
+    """Return when a failed attempt began, or when it ended if the logs show only its result."""
+    return failed.tried or failed.wanted or require_time(failed.ended)
 
 
 def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -56,7 +62,7 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         from pcmklog.incidents.causes.moves.fencing import limits, unfenceable  # noqa: PLC0415 - seldom needed
 
         first, seconds = found
-        began, ended = first.tried or first.wanted or 0.0, first.ended or 0.0
+        began, ended = _find_begin(first), require_time(first.ended)
         if link := unfenceable.explain_missing_device(case, target, ended, device):
             return link
         if target not in waiting:
@@ -128,7 +134,7 @@ def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -
 def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> Link | None:
     """Return that the fencer could not execute the file of the agent, with the last change of that file."""
     agent, since = _name_agent(case, wait), attempt.wanted or attempt.tried or inf
-    own = (one for one in list_execution_errors(case.store, agent) if (one.ts or 0.0) >= since)
+    own = (one for one in list_execution_errors(case.store, agent) if is_at_or_after(one.ts, since))
     if not agent or (event := next((one for one in own if _is_earlier(one.node, one.ts, attempt)), None)) is None:
         return None
     path, support = f"/usr/sbin/{agent}", cite("logged", event.id, event.ts, event.node)
@@ -142,7 +148,7 @@ def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) ->
     errors = (
         one
         for one in list_execution_errors(case.store, agent)
-        if since <= (one.ts or 0.0) and case.incident.covers(one.ts)
+        if is_at_or_after(one.ts, since) and case.incident.covers(one.ts)
     )
     place = listing(sorted({one.node or "" for one in (event, *errors)}))
     values = {"fence device": wait.device, "node": wait.target, "peer": place, "path": path}
@@ -171,7 +177,7 @@ def _name_agent(case: Case, wait: RecoveryWaited) -> str:
 def _is_earlier(node: str | None, ts: float | None, attempt: FencingRow) -> bool:
     """Return whether a line is of the day before an attempt, and of a node that may have made it."""
     is_executor = node != attempt.target and attempt.executor in (node, None)
-    return is_executor and ts is not None and 0 <= (attempt.ended or 0.0) - ts <= RECENT_ACTIVITY_S
+    return is_executor and ts is not None and is_between(attempt.ended, ts, ts + RECENT_ACTIVITY_S)
 
 
 def _find_earlier_failure(case: Case, device: str, before: float) -> float | None:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 
+from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity
@@ -25,10 +26,11 @@ MAX_FALLS = 40  # that are looked at in one incident
 def list_dead_link(case: Case) -> Iterator[Suspect]:
     """Yield the link that was down when the last one fell and the token was lost, while both ends went on logging."""
     store = case.store
-    events = store.known({proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}).values()
-    timeouts = [one.ts for one in events if one.kind == "totem.token_lost" and one.ts]
-    falls = sorted((one for one in events if one.kind == DOWN and one.ts), key=lambda one: one.ts or 0.0)
-    near = (one for one in falls if any(abs(at - (one.ts or 0.0)) <= COMMAND_EFFECT_S for at in timeouts))
+    ids = {proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}
+    events = keep_dated_events(store.known(ids).values())
+    timeouts = [one.ts for one in events if one.kind == "totem.token_lost"]
+    falls = sorted((one for one in events if one.kind == DOWN), key=lambda one: one.ts)
+    near = (one for one in falls if any(abs(at - one.ts) <= COMMAND_EFFECT_S for at in timeouts))
     found = [(fall, dead) for fall in islice(near, MAX_FALLS) for dead in list_dead_links(store, fall)]
     loss = find_link_loss(store, [found[0][0].id]) if found else None
     if loss and not loss.is_explained and loss.are_both_alive:

@@ -5,6 +5,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.times import is_between
 from pcmklog.common.windows import RECENT_ACTIVITY_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
@@ -39,10 +40,9 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
     """Yield a lowered token by which a living node was lost, and was back or fenced before the former had run out."""
     store = case.store
     evidence = {proof for one in case.findings for proof in one.evidence}
-    timeouts = (one for one in store.events("totem.token_lost") if one.id in evidence and one.ts)
-    timeout = min(timeouts, key=lambda one: one.ts or 0.0, default=None)
+    timeout = next((event for event in store.dated_events("totem.token_lost") if event.id in evidence), None)
     files = read_files(store, "corosync.conf") if timeout else []
-    if timeout is None or timeout.ts is None or not files:
+    if timeout is None or not files:
         return
     file = next((one for one in files if one.node == timeout.node), files[0])
     token_ms, effective_ms = parse_number(file.values.get("totem.token")), compute_token_ms(store, file.values)
@@ -88,4 +88,4 @@ def _is_in_force(store: Store, lowering: Lowering, timeout: Event, effective_ms:
     if logged_ms := parse_int(timeout.fields.get("ms")):
         return logged_ms == effective_ms
     reloads = store.events("corosync.reload_requested")
-    return any((lowering.at or inf) <= (one.ts or 0.0) <= (timeout.ts or 0.0) for one in reloads)
+    return any(is_between(one.ts, lowering.at, timeout.ts) for one in reloads)

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from math import inf
 
+from pcmklog.common.times import keep_dated_findings
 from pcmklog.common.windows import SYSLOG_START_S
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
@@ -24,7 +25,11 @@ Run = tuple[str, float, float]
 def was_in_order_later(failure: Failure, unit: str, phase: Phase) -> bool:
     """Return whether the node had the right order after its last such fault: by an unlogged repair, or by chance."""
     store, own = failure.store, failure.finding
-    alike = (one.at or 0.0 for one in failure.case.by_id.values() if (one.code, one.node) == (own.code, own.node))
+    alike = (
+        one.at
+        for one in keep_dated_findings(failure.case.by_id.values())
+        if (one.code, one.node) == (own.code, own.node)
+    )
     since = max([phase.until, *alike])
     runs: Iterable[Run]
     if not failure.is_operation:

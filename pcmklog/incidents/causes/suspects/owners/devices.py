@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.times import measure_gap, require_time
 from pcmklog.common.windows import BASELINE_S, ROUNDING_S, SAME_ATTEMPT_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
@@ -50,7 +51,7 @@ def list_attempts(store: Store, finding: Finding) -> list[Attempt]:
         if began and ended and not episode.successes and any(row.id in evidence for row in episode.failures):
             errors = select_agent_errors(store, began - ROUNDING_S, ended + ROUNDING_S)
     own = (one for one in errors if one.agent == errors[0].agent)
-    return split_runs(own, lambda last, one: (one.ts or 0.0) - (last.ts or 0.0) <= SAME_ATTEMPT_S)
+    return split_runs(own, lambda last, one: measure_gap(last.ts, one.ts) <= SAME_ATTEMPT_S)
 
 
 def _has_value(text: str, value: str) -> bool:
@@ -79,8 +80,8 @@ def find_moving_address(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
     for thing in sorted(one for one in set.intersection(*named) if one.kind == "address"):
         cib = case.load_cib(first.ts)
         moves = [one for one in store.events("resource.move_planned") if _provides(cib, one.fields["rsc"], thing)]
-        near = select_agent_errors(store, (first.ts or 0.0) - BASELINE_S, (last.ts or 0.0) + BASELINE_S)
-        failures = [one.ts or 0.0 for one in near if _has_value(one.text, thing.value)]
+        near = select_agent_errors(store, require_time(first.ts) - BASELINE_S, require_time(last.ts) + BASELINE_S)
+        failures = [one.ts for one in near if one.ts is not None and _has_value(one.text, thing.value)]
         owners = {one.fields["rsc"] for one in moves}
         arrivals = [run.since for run in list_runs(store) if run.resource in owners and run.since]
         if failures and (move := select_move(moves, failures, arrivals)):

@@ -69,7 +69,7 @@ def describe_provider_state(
 def find_provider(case: Case, error: Error) -> Suspect | None:
     """Return the resource whose address or file system was not there, if no constraint was to see to that."""
     finding, subject = error.subject.finding, error.subject
-    at, node = finding.at or 0.0, finding.node or ""
+    at, node = finding.at, finding.node or ""
     cib = case.load_cib(at) if error.list_values("address", "path") else None
     if cib is None or error.resource not in cib.resources:
         return None
@@ -153,7 +153,7 @@ def find_stale_file(case: Case, error: Error) -> Suspect | None:
     if cib is None or resource is None or resource.is_cloned:  # another copy may hold it
         return None
     shared = next(list_providers(cib, (one for one in error.things if LOCK_FILE.search(one.value))), None)
-    last = ended_without_stop([run for run in list_runs(case.store) if run.resource == error.resource], finding.at or 0)
+    last = ended_without_stop([run for run in list_runs(case.store) if run.resource == error.resource], finding.at)
     if shared is None or last is None or not _was_fenced(case, last):
         return None
     support = cite("inferred", last.until_event)
