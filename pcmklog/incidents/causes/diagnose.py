@@ -9,7 +9,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.times import is_between, unknown_first
-from pcmklog.common.windows import LOSS_DETECTION_S, ROUNDING_S
+from pcmklog.common.windows import LOSS_DETECTION_S, SAME_MOMENT_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.aggravations import find_aggravations
 from pcmklog.incidents.causes.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
@@ -304,7 +304,7 @@ def _ask_why_not_restarted(case: Case, first: Sequence[Answer]) -> tuple[Finding
     asked = [one.question.finding for one in first if isinstance(one.question, WhyFound)]
     began = unknown_first(case.by_id[case.incident.root].at)
     starts = (one for one in case.findings if one.operation in BLOCKING and is_operation(one))
-    starts = (one for one in starts if one.severity != "warning" and (one.at or began) >= began - ROUNDING_S)
+    starts = (one for one in starts if one.severity != "warning" and (one.at or began) >= began - SAME_MOMENT_S)
     answers: list[Answer] = []
     if start := None if any(one.operation in BLOCKING for one in asked) else next(starts, None):
         chain = [one for one in follow_chain(case, WhyFound(start)) if not isinstance(one.question, WhyPlanned)]

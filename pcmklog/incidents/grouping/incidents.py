@@ -15,7 +15,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.times import find_latest, is_after, keep_dated_findings, unknown_first
-from pcmklog.common.windows import ROUNDING_S, SAME_INCIDENT_S
+from pcmklog.common.windows import SAME_INCIDENT_S, SAME_MOMENT_S
 from pcmklog.incidents.findings.effects import find_failed_refencings, get_impact
 from pcmklog.incidents.grouping import joins
 from pcmklog.incidents.grouping.joins import SEPARATE_INCIDENTS_S, STANDING, find_begin, find_end, find_span, list_nodes
@@ -400,7 +400,7 @@ def _choose_root(headline: Finding, by_id: Mapping[str, Finding]) -> Finding:
     """
     end = causes.find_origin(headline, by_id)
     inside = [f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in by_id.values()]
-    latest = inf if headline.at is None else headline.at + ROUNDING_S
+    latest = inf if headline.at is None else headline.at + SAME_MOMENT_S
     roots = [by_id[f.id] for f in causes.find_roots(inside) if f.id == end.id or not is_after(f.at, latest)]
     if causes.is_seldom_root(end):
         return roots[0]

@@ -10,7 +10,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.times import is_after, unknown_first
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.causes.grading.first_failure import find_first_failure
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims import AnyClaim
@@ -85,7 +85,7 @@ class Chains(NamedTuple):
             return False
         own = [claim for claim in self.restart if claim.role == "cause"]
         reasons = (classify_reason(claim.quote) for claim in own if isinstance(claim, ProgramLogged))
-        failed = inf if self.fault.at is None else self.fault.at + ROUNDING_S
+        failed = inf if self.fault.at is None else self.fault.at + SAME_MOMENT_S
         is_later = any(is_after(claim.at, failed) for claim in own if isinstance(claim, CHANGES))
         is_refused = any(is_meaning_of_line(claim, ["refusal"]) for claim in own)
         if is_later or is_refused or any(reason and reason.is_aftermath for reason in reasons):
@@ -320,7 +320,7 @@ class Assessment:
         """Return what set the incident off; where a second chain has the cause, the first fault is among it."""
         first = None if self.diagnosis.is_trigger else find_first_failure(self.headline, self.findings)
         failed = first.at if first else None if self.incident.outages else get_time_of_effect(self.headline)
-        latest = inf if failed is None else failed + ROUNDING_S
+        latest = inf if failed is None else failed + SAME_MOMENT_S
         claims = [claim for claim in self.diagnosis.select("trigger") if claim.at is None or claim.at <= latest]
         if self.root.code in causes.load_graph().automatic_stops:
             claims = [claim for claim in claims if not isinstance(claim, ShutdownRequested)]
