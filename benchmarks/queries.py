@@ -18,7 +18,7 @@ from statistics import median
 from benchmarks.measure import PYTHON, ROUNDS, bundles, middle, run, show
 from pcmklog.analyze import load
 from pcmklog.database.saved import is_saved_database
-from pcmklog.query.timeline import rawlines
+from pcmklog.ingest.time import raw_lines
 from pcmklog.store import Store
 
 AROUND = 60.0
@@ -54,10 +54,12 @@ def measure(path: Path) -> None:
     places = [(source.id, chance.randint(1, source.lines)) for source in chance.choices(sources, k=TIMES)]
 
     def screen(moment: float) -> Callable[[Store], int]:
-        return lambda store: len(list(islice(rawlines.read_raw_lines(store, moment - AROUND, moment + AROUND), SCREEN)))
+        return lambda store: len(
+            list(islice(raw_lines.read_raw_lines(store, moment - AROUND, moment + AROUND), SCREEN))
+        )
 
     def everything(moment: float) -> Callable[[Store], int]:
-        return lambda store: sum(1 for _ in rawlines.read_raw_lines(store, moment - AROUND, moment + AROUND))
+        return lambda store: sum(1 for _ in raw_lines.read_raw_lines(store, moment - AROUND, moment + AROUND))
 
     def neighbours(source: int, line: int) -> Callable[[Store], int]:
         return lambda store: len(store.raw_lines(source, line - 10, line + 10))

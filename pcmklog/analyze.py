@@ -22,6 +22,7 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
+    from pcmklog.ingest.time.raw_lines import RawLine
     from pcmklog.privacy.standins import StandIns
     from pcmklog.query.chronicle.select import Chronicle
     from pcmklog.query.evidence.kept import EvidenceAnswer
@@ -33,7 +34,6 @@ if TYPE_CHECKING:
     from pcmklog.query.sql import BundleSession
     from pcmklog.query.timeline import Timeline
     from pcmklog.query.timeline.counts import LineCounts
-    from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
     from pcmklog.report.privacy.redactor import Redactor

@@ -7,7 +7,6 @@
 """
 
 import errno
-import io
 import os
 import re
 import shutil
@@ -17,10 +16,9 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 from pathlib import Path
 
-from pcmklog.bundle.entries import Entry
+from pcmklog.bundle.entries import Entry, open_bytes
 from pcmklog.bundle.folder import Count, Unreadable, make_entry
 from pcmklog.bundle.names import escape_unprintable
-from pcmklog.bundle.streams import Stream
 from pcmklog.common.lazy_regex import compile_lazily
 
 ROTATED = r"(?:[.-][\w.-]*)?"
@@ -150,11 +148,7 @@ def run_status_commands(unreadable: Unreadable) -> Iterator[Entry]:
         except OSError, subprocess.TimeoutExpired:
             continue
         if said := done.stdout:
-            yield Entry(name, "file", partial(_stream, said), len(said), time.time())
-
-
-def _stream(said: bytes) -> Stream:
-    return Stream(io.BytesIO(said).read)
+            yield Entry(name, "file", partial(open_bytes, said), len(said), time.time())
 
 
 def _below(root: Path, folder: Path, unreadable: Unreadable, *, deep: bool) -> Iterator[Path]:

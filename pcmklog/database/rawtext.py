@@ -132,7 +132,12 @@ def read_texts(frames: FrameSource, chunks: Sequence[Any]) -> Iterator[tuple[Any
         batch = chunks[begin : begin + FRAMES_PER_QUERY]
         frames.expect([(chunk.place, chunk.size) for chunk in batch])
         for chunk in batch:
-            yield chunk, decompress_frame(frames.read(chunk.place, chunk.size))
+            yield chunk, read_chunk_text(frames, chunk)
+
+
+def read_chunk_text(frames: FrameSource, chunk: Any) -> bytes:
+    """Return the text of a row of the table `chunk`."""
+    return decompress_frame(frames.read(chunk.place, chunk.size))
 
 
 def decompress_frame(frame: bytes) -> bytes:

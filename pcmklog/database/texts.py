@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 
 from pcmklog.common.decoding import decode_part
-from pcmklog.database.rawtext import FrameSource, decompress_frame
+from pcmklog.database.rawtext import FrameSource, read_chunk_text
 
 MAX_KEPT_BYTES = 24 << 20  # of raw text at hand while reports are written
 
@@ -54,7 +54,7 @@ class LineReader:
         if chunk.place not in self._read:
             while self._kept_bytes >= MAX_KEPT_BYTES:
                 self._kept_bytes -= len(self._read.pop(next(iter(self._read)))[0])
-            text = decompress_frame(frames.read(chunk.place, chunk.size))
+            text = read_chunk_text(frames, chunk)
             self._kept_bytes += len(text)
             self._read[chunk.place] = text, np.flatnonzero(np.frombuffer(text, np.uint8) == ord("\n"))
         return self._read[chunk.place]

@@ -109,9 +109,9 @@ def list_cleaning_marks() -> tuple[bytes, ...]:
     return tuple(dict.fromkeys(mark for transform in list_transforms(Stage.CLEAN) for mark in transform.marks))
 
 
-def detect_layout(text: bytes, clean: Clean, when: float | None = None) -> Layout:
-    """Choose the unwrapping steps by the beginning of a file, which was written at `when`."""
-    return _choose_steps(text, find_cluster_record(text), clean, when)
+def detect_layout(text: bytes, clean: Clean) -> Layout:
+    """Choose the unwrapping steps by the beginning of a file."""
+    return _choose_steps(text, find_cluster_record(text), clean, None)
 
 
 def read_layout(
@@ -184,11 +184,11 @@ def apply_layout(
     return ((raw, clean(text)) for raw, text in pairs)
 
 
-def unwrap_blocks(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -> Iterator[tuple[bytes, bytes]]:
+def unwrap_blocks(blocks: Iterable[bytes], clean: Clean) -> Iterator[tuple[bytes, bytes]]:
     """Detect what wraps the log lines in blocks of text, and remove it."""
     blocks = iter(blocks)
-    layout, first = read_layout(blocks, clean, when)
-    return apply_layout(layout if first else Layout(), chain(first, blocks), clean, Context(when))
+    layout, first = read_layout(blocks, clean)
+    return apply_layout(layout if first else Layout(), chain(first, blocks), clean, Context())
 
 
 def _apply_step(

@@ -6,12 +6,9 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 
-OOPS_HEADLINE = compile_lazily(
-    r"kernel BUG at |\bBUG: (?!soft lockup)|Unable to handle kernel |general protection fault|WARNING: (?:CPU: |at /)"
-)
 OOPS_BEGINS = compile_lazily(
-    rf"{OOPS_HEADLINE.pattern}|\[ cut here \]|bug expression: |Kernel panic - not syncing|blocked for more than \d+ sec"
-    r"|\bOops: |invalid opcode: |BUG: soft lockup|Call Trace:"
+    r"kernel BUG at |\bBUG: |Unable to handle kernel |general protection fault|WARNING: (?:CPU: |at /)|\[ cut here \]"
+    r"|bug expression: |Kernel panic - not syncing|blocked for more than \d+ sec|\bOops: |invalid opcode: |Call Trace:"
 )
 OOPS_ENDS = compile_lazily(r"---\[ end (?:trace|Kernel panic)")
 TRACE_LINE = compile_lazily(r"\+0x[0-9a-f]+/0x[0-9a-f]+|[0-9a-f]{16}|</?(?:TASK|IRQ|EOI|NMI)>|Code: ")
@@ -72,8 +69,8 @@ def list_filler(printed: Sequence[str]) -> list[int]:
     ]
 
 
-def find_oops_end(lines: Sequence[str], first: int) -> tuple[int, int] | None:
-    """Return the index behind an oops that begins at `first`, and that of its headline; None if none begins there.
+def find_oops_end(lines: Sequence[str], first: int) -> int | None:
+    """Return the index behind an oops that begins at `first`, or None if none begins there.
 
     Where its last line is missing, it ends with the last line of registers or of the trace.
     """
@@ -87,5 +84,4 @@ def find_oops_end(lines: Sequence[str], first: int) -> tuple[int, int] | None:
         end = at + 1 if is_part else end
         if OOPS_ENDS.search(lines[at]):
             break
-    headlines = (at for at in range(first, end) if OOPS_HEADLINE.search(lines[at]))
-    return (end, next(headlines, first + ("[ cut here ]" in lines[first]))) if end > first + 1 else None
+    return end if end > first + 1 else None

@@ -1,7 +1,6 @@
 """`pcmklog redact`: a bundle without the names and secrets of its owner."""
 
 import os
-import sys
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -9,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, warn_of_kept_cluster
+from pcmklog.cli.app import FINE, app, prepare_analysis, print_remark, report_errors, warn_of_kept_cluster
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.outputs import list_input_paths, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
@@ -59,7 +58,7 @@ def redact(
         if any(is_saved_database(path) for path in bundles):
             raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
         _check_paths(bundles, output, reading)
-        with standins.lock_map(reading.names, None if reading.quiet else _notify):
+        with standins.lock_map(reading.names, None if reading.quiet else print_remark):
             known = standins.load(reading.names)
             known.on_kept_cluster = warn_of_kept_cluster
             with prepare_analysis(replace(reading, redact=False, names=None)) as options:
@@ -68,7 +67,7 @@ def redact(
                 redaction = Redaction(store, known, load(bundles, store, *arguments).name)
                 result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
         if result.unread:
-            _notify(f"warning: {result.unread}")
+            print_remark(f"warning: {result.unread}")
         if not reading.quiet and not CLOSED:
             write_stdout(_format_summary(output, result, redaction))
         return FINE
@@ -91,10 +90,6 @@ def _check_paths(bundles: Sequence[Path], output: Path, reading: ReadOptions) ->
             # Of a machine's root folder only the logs and the configuration are input.
             if target and bundle.resolve() in Path(os.path.realpath(target)).parents and not is_machine_root(bundle):
                 raise PcmklogError(f"{target} is inside the bundle {bundle}: name a file outside it for the {role}.")
-
-
-def _notify(sentence: str) -> None:
-    print(f"pcmklog: {sentence}", file=sys.stderr)
 
 
 def _format_summary(output: Path, result: CopyResult, redaction: Redaction) -> str:

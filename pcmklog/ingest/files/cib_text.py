@@ -3,7 +3,7 @@
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.parsers.pasted.cib import CibText, find_cib
 from pcmklog.store import Row, Store, once
 
@@ -20,7 +20,7 @@ def read_cib_text(store: Store, source: int) -> CibText | None:
 def _peek(store: Store, chunks: list[Row], size: int) -> bytes:
     parts, count = [], 0
     for chunk in chunks:
-        parts.append(decompress_frame(store.frames.read(chunk.place, chunk.size)))
+        parts.append(read_chunk_text(store.frames, chunk))
         if (count := count + len(parts[-1])) >= size:
             break
     return b"".join(parts)[:size]

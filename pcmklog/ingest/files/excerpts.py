@@ -41,7 +41,7 @@ def is_short_copy(store: Store) -> bool:
 
 def is_listed_in_full(store: Store) -> bool:
     """Return whether the summary accounts for every line.  Files that a collector took from a host are not listed."""
-    if is_short_copy(store) or is_paste(store):
+    if is_short_copy(store):
         return True
     return is_excerpt(store) and all(row.role in ("log", "text") and row.path.count("/") <= 1 for row in store.sources)
 

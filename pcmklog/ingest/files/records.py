@@ -6,7 +6,7 @@ from typing import Literal, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.wrapped_lines import WholeLine
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.parsers.long_messages import find_deciding_line, find_oops_end, list_filler, split_output
+from pcmklog.parsers.long_messages import find_oops_end, list_filler, split_output
 from pcmklog.store import Store, once
 
 RecordKind = Literal["line", "oops", "output"]
@@ -17,7 +17,7 @@ class PastedRecord(NamedTuple):
     """A record of an excerpt, from its `first` to its `last` line, counted as in `Line`.
 
     It is one line, which may have been wrapped, a kernel's oops, or the output of one operation.  `text` has a line for
-    each line that the program wrote, with its header; `deciding` is the one to quote.
+    each line that the program wrote, with its header.
     """
 
     source: int
@@ -25,7 +25,6 @@ class PastedRecord(NamedTuple):
     last: int
     text: str
     kind: RecordKind
-    deciding: WholeLine
 
 
 @once
@@ -58,16 +57,15 @@ def group_lines(source: int, lines: Sequence[WholeLine]) -> Iterator[PastedRecor
     texts = [line.text for line in lines]
     at = 0
     while at < len(lines):
-        kind, end, deciding = _find_end(texts, at)
-        text = "\n".join(texts[at:end])
-        yield PastedRecord(source, lines[at].first, lines[end - 1].last, text, kind, lines[deciding])
+        kind, end = _find_end(texts, at)
+        yield PastedRecord(source, lines[at].first, lines[end - 1].last, "\n".join(texts[at:end]), kind)
         at = end
 
 
-def _find_end(texts: Sequence[str], at: int) -> tuple[RecordKind, int, int]:
-    """Return the kind of the record that begins at an index, the index behind it, and that of its deciding line."""
-    if oops := find_oops_end(texts, at):
-        return "oops", *oops
+def _find_end(texts: Sequence[str], at: int) -> tuple[RecordKind, int]:
+    """Return the kind of the record that begins at an index, and the index behind that record."""
+    if oops_end := find_oops_end(texts, at):
+        return "oops", oops_end
     first = split_output(texts[at])
     printed: list[str] = []
     while first and at + len(printed) < len(texts):
@@ -75,4 +73,4 @@ def _find_end(texts: Sequence[str], at: int) -> tuple[RecordKind, int, int]:
         if output is None or output.writer != first.writer:
             break
         printed.append(output.text)
-    return ("output", at + len(printed), at + find_deciding_line(printed)) if len(printed) > 1 else ("line", at + 1, at)
+    return ("output", at + len(printed)) if len(printed) > 1 else ("line", at + 1)

@@ -13,7 +13,7 @@ import numpy as np
 
 from pcmklog.common.decoding import decode_part
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.rawtext import decompress_frame, read_texts
+from pcmklog.database.rawtext import read_chunk_text, read_texts
 from pcmklog.database.rows import add_columns, coalesce, group_rows, sort_rows
 from pcmklog.ingest.files.blocks import count_lines, find_line_bounds
 from pcmklog.ingest.files.excerpts import may_be_unordered
@@ -270,7 +270,7 @@ def unpack_records(store: Store, chunk: Row) -> ChunkLines:
     """Return the lines of a chunk, with those divided that have a record on each side of a run of NUL."""
     if not chunk.signs & Marker.RESET:
         return unpack_chunk(store, chunk)
-    text, indices = nul_bytes.divide_lines(decompress_frame(store.frames.read(chunk.place, chunk.size)))
+    text, indices = nul_bytes.divide_lines(read_chunk_text(store.frames, chunk))
     return unpack_chunk(store, chunk, text, indices=indices)
 
 
@@ -283,7 +283,7 @@ def unpack_chunk(
     """
     if text:
         return _read_times(store, chunk, text, wanted, indices)
-    text, known = decompress_frame(store.frames.read(chunk.place, chunk.size)), _get_unpacked(store)
+    text, known = read_chunk_text(store.frames, chunk), _get_unpacked(store)
     if chunk.place in known:
         return replace(known[chunk.place], text=text, readable=text)
     lines = _read_times(store, chunk, text, wanted, indices)
@@ -391,7 +391,7 @@ def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | No
     chunks = group_rows(store.chunks, "source")[chunk.source] if chunk.format in EXPORTS else []
     if len(chunks) < 2:
         return None
-    texts = (decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line"))
+    texts = (read_chunk_text(store.frames, one) for one in sort_rows(chunks, "first_line"))
     when = next(source.mtime for source in store.sources if source.id == chunk.source)
     layout, head = read_layout(texts, strip_terminal_codes, when)
     if layout.names[:1] != [chunk.format]:

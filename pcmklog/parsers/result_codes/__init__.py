@@ -59,13 +59,13 @@ def decode_numbers(text: str, program: str = "") -> list[DecodedNumber]:
     return list(dict.fromkeys(decoded))
 
 
-def decode_bare_numbers(text: str, program: str = "") -> list[DecodedNumber]:
+def decode_bare_numbers(text: str) -> list[DecodedNumber]:
     """Return the numbers but 0 that have one meaning, if the text does not spell it out.
 
     >>> [one.name for one in decode_bare_numbers("cpg_join failed: 2 after Timer expired (-62)")]
     ['CS_ERR_LIBRARY']
     """
-    decoded, folded = decode_numbers(text, program), text.lower()
+    decoded, folded = decode_numbers(text), text.lower()
     counts = Counter(one.number for one in decoded)
     return [
         one

@@ -139,11 +139,11 @@ def _seconds(stamp: stamps.Stamp) -> float:
     return datetime(stamp.year, stamp.month, stamp.day, tzinfo=UTC).timestamp() + stamp.seconds
 
 
-def read_pairs(lines: Iterable[TextLine], separator: str = ":") -> dict[str, TextLine]:
+def read_pairs(lines: Iterable[TextLine]) -> dict[str, TextLine]:
     """Return the lines `Name: value` by their names in lower case; of equal names the first."""
     found: dict[str, TextLine] = {}
     for line in lines:
-        name, mark, value = line.text.partition(separator)
+        name, mark, value = line.text.partition(":")
         if mark and name.strip():
             found.setdefault(name.strip().lower(), TextLine(line.number, value.strip()))
     return found

@@ -13,7 +13,7 @@ from duckdb import ConstantExpression as Constant
 from duckdb import Expression
 
 from pcmklog.common.arrays import sort_distinct
-from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, read_raw_lines
+from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes
 from pcmklog.model import Finding
 from pcmklog.parsers import formats, lead
@@ -37,7 +37,6 @@ if TYPE_CHECKING:
     from pcmklog.query.timeline.filters import Comparison, Filter
     from pcmklog.report.privacy.redactor import Redactor
 
-__all__ = ["CHUNKS_PER_SLICE", "RawLine", "find_first_and_last", "read_raw_lines", "render", "select_lines"]
 
 SOME = 500
 NODES = """

@@ -16,7 +16,7 @@ from pcmklog.incidents.grouping.cited_events import cite_finding
 from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.incidents.grouping.shown_events import ShownEvents, list_shown_events
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.ingest.files.excerpts import is_excerpt, is_paste, is_short_copy
+from pcmklog.ingest.files.excerpts import is_excerpt, is_short_copy
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.clauses.outages import carries
 from pcmklog.report.narrative.types import Violation
@@ -57,7 +57,7 @@ class IncidentContext:
     @cached_property
     def is_copied(self) -> bool:
         """Whether the input is a short copy in loose files, so that any line may be missing."""
-        return is_paste(self.store) or is_short_copy(self.store)
+        return is_short_copy(self.store)
 
     @cached_property
     def logs_end(self) -> float | None:

@@ -82,9 +82,9 @@ def find_release_change(
     return changes[-1] if changes else None
 
 
-def find_unfinished_upgrades(store: Store, at: float | None = None) -> list[Mismatch]:
-    """Return where the nodes' releases differ at a time, or at the end of the bundle; Corosync comes first."""
-    found = (compare_releases(product, list_releases(store, product, at)) for product in PRODUCTS)
+def find_unfinished_upgrades(store: Store) -> list[Mismatch]:
+    """Return where the nodes' releases differ at the end of the bundle; Corosync comes first."""
+    found = (compare_releases(product, list_releases(store, product)) for product in PRODUCTS)
     return [mismatch for mismatch in found if mismatch]
 
 

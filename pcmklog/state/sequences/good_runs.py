@@ -51,11 +51,6 @@ class Comparisons(NamedTuple):
     fallback: SequenceRecord | None
     attempts: Sequence[SequenceRecord]
 
-    @property
-    def best(self) -> SequenceRecord | None:
-        """The comparison for a view that has room for only one."""
-        return self.good[0] if self.good else self.fallback
-
 
 def choose_comparisons(
     store: Store,

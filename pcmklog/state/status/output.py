@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
 from pcmklog.common.decoding import decode_part
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
@@ -131,9 +131,7 @@ def _find_snapshots(store: Store, source: Row, chunks: list[Row]) -> Iterator[Sn
     from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 
     for run in _select_marked_runs(chunks) if source.large else [chunks]:
-        text = strip_terminal_codes(
-            b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run)
-        )
+        text = strip_terminal_codes(b"".join(read_chunk_text(store.frames, chunk) for chunk in run))
         if not source.large and len(text) > status.SMALL and _has_only_records(text, source.format):
             continue
         if status.is_status(text):

@@ -15,7 +15,7 @@ FAILED = "* web_start_0 on front-02 'unknown error' (1): call=61, status=complet
 
 def list_long_records(*lines):
     records = group_lines(1, join_broken_lines(lines, has_status=True))
-    return [(one.first, one.last, one.kind, one.deciding.text) for one in records if one.last > one.first]
+    return [(one.first, one.last, one.kind, one.text) for one in records if one.last > one.first]
 
 
 @pytest.mark.parametrize(
@@ -50,13 +50,13 @@ def test_an_oops_reaches_to_the_end_of_its_trace():
     said = ["------------[ cut here ]------------", "kernel BUG at fs/gfs2/glock.c:280!", "Modules linked in: gfs2"]
     said += ["Call Trace:", " gfs2_put_super+0x1/0x20 [gfs2]", "---[ end trace 09c2d4e1a7b3f655 ]---", "eth0: link up"]
     lines = [f"{HEAD}kernel: {text}" for text in said]
-    assert list_long_records(*lines, TOKEN) == [(1, 6, "oops", lines[1])]
+    assert list_long_records(*lines, TOKEN) == [(1, 6, "oops", "\n".join(lines[:6]))]
 
 
 def test_the_output_of_each_operation_is_one_record():
     said = [(7, "Traceback (most recent call last):"), (7, "KeyError: 'plug'"), (8, "Failed"), (8, "Usage: x")]
     lines = [f"{HEAD}stonith-ng[9]: warning: fence_x[{pid}] stderr: [ {text} ]" for pid, text in said]
-    assert list_long_records(*lines) == [(1, 2, "output", lines[1]), (3, 4, "output", lines[2])]
+    assert list_long_records(*lines) == [(1, 2, "output", "\n".join(lines[:2])), (3, 4, "output", "\n".join(lines[2:]))]
 
 
 @pytest.mark.parametrize(

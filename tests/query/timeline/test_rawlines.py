@@ -5,10 +5,10 @@ import os
 import pytest
 
 from pcmklog.analyze import analyze, lines, load
+from pcmklog.ingest.time import raw_lines
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
 from pcmklog.privacy.standins import StandIns
-from pcmklog.query.timeline import rawlines
 from pcmklog.query.timeline.counts import count_lines, render_histogram
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.store import Store
@@ -31,7 +31,7 @@ where e.ts is not null and s.same_as is null
 @pytest.mark.parametrize("sample", BUNDLES, ids=lambda path: path.name)
 def test_each_line_is_there_once_and_has_the_time_of_its_event(sample):
     store = examine_once(sample).store
-    lines = list(rawlines.read_raw_lines(store, *EVER))
+    lines = list(raw_lines.read_raw_lines(store, *EVER))
     assert [line.ts for line in lines] == sorted(line.ts for line in lines)
     where = {(line.file, line.line): line.ts for line in lines}
     count = store.one(
@@ -81,18 +81,18 @@ def texts(lines):
 
 
 def test_lines_of_several_faces_come_in_the_order_of_time(store):
-    found = list(rawlines.read_raw_lines(store, *EVER))
+    found = list(raw_lines.read_raw_lines(store, *EVER))
     assert texts(found)[2:] == ["false", "zero", "one", "  goes on", "three", "two", "four", "last"]
     assert found[-1].ts - found[-2].ts == pytest.approx(3598)
     assert found[0].ts == WRITTEN - 3603
 
 
 def test_only_what_is_inside_is_given(store):
-    everything = list(rawlines.read_raw_lines(store, *EVER))
+    everything = list(raw_lines.read_raw_lines(store, *EVER))
     one = next(line for line in everything if line.text.endswith("one"))
-    assert texts(rawlines.read_raw_lines(store, one.ts, one.ts)) == ["one", "  goes on"]
-    assert list(rawlines.read_raw_lines(store, 0.0, 1.0)) == []
-    assert {line.node for line in rawlines.read_raw_lines(store, *EVER, ["node2"])} == {"node2"}
+    assert texts(raw_lines.read_raw_lines(store, one.ts, one.ts)) == ["one", "  goes on"]
+    assert list(raw_lines.read_raw_lines(store, 0.0, 1.0)) == []
+    assert {line.node for line in raw_lines.read_raw_lines(store, *EVER, ["node2"])} == {"node2"}
 
 
 @pytest.mark.slow
@@ -102,11 +102,11 @@ def test_slices_of_a_long_log_join_without_a_seam(tmp_path):
         f"Nov 02 10:{n // 60:02d}:{n % 60:02d} node1 cron[7]: {n} {noise}\n" for n in range(3600) for _ in "ab"
     )
     store = loaded(tmp_path, {"node1/messages": f"Nov 02 10:00:00 node1 corosync[4]:   {BANNER}\n{log}"})
-    assert store.one("select count(*) as n from chunk").n > 2 * rawlines.CHUNKS_PER_SLICE
-    everything = [line.line for line in rawlines.read_raw_lines(store, *EVER)]
+    assert store.one("select count(*) as n from chunk").n > 2 * raw_lines.CHUNKS_PER_SLICE
+    everything = [line.line for line in raw_lines.read_raw_lines(store, *EVER)]
     assert everything == list(range(1, 7202))
-    begin = next(rawlines.read_raw_lines(store, *EVER)).ts
-    assert [line.line for line in rawlines.read_raw_lines(store, begin + 1000, begin + 1000)] == [2002, 2003]
+    begin = next(raw_lines.read_raw_lines(store, *EVER)).ts
+    assert [line.line for line in raw_lines.read_raw_lines(store, begin + 1000, begin + 1000)] == [2002, 2003]
 
 
 @pytest.mark.slow
@@ -121,7 +121,7 @@ def test_the_command_shows_them(run, tmp_path):
 def test_a_line_has_its_number_in_the_file_that_holds_the_log(tmp_path):
     text = f"#==[ Log File ]===#\n# /var/log/messages\nNov 02 10:15:01 node1 corosync[40]:   {BANNER}\n"
     store = loaded(tmp_path, {"messages.txt": text})
-    (line,) = rawlines.read_raw_lines(store, *EVER)
+    (line,) = raw_lines.read_raw_lines(store, *EVER)
     (event,) = store.rows("select id from event")
     assert line.line == store.evidences([event.id])[0][0].line == 3
 
@@ -173,7 +173,7 @@ def test_lines_are_chosen_by_what_stands_before_and_in_them(run, central, option
 
 def test_lines_are_counted_by_node_and_time():
     lines = [
-        rawlines.RawLine(at, node, "x.log", 1, "") for at, node in ((0, "n2"), (9.9, "n10"), (9.9, "n2"), (40, "n2"))
+        raw_lines.RawLine(at, node, "x.log", 1, "") for at, node in ((0, "n2"), (9.9, "n10"), (9.9, "n2"), (40, "n2"))
     ]
     told = [line.split() for line in render_histogram(count_lines(lines, 10))]
     assert told == [

@@ -113,9 +113,10 @@ def test_a_startup_without_pacemaker_is_incomplete_and_compared_with_the_last_go
     store = load_restart(tmp_path, until=500)
     assert describe(store) == [("complete", None), ("complete", None), ("incomplete", "pacemakerd started")]
     first, _, of_peer, last = list_sequences(store)
-    assert choose_comparisons(store, last).best == first
-    assert choose_comparisons(store, first).best == of_peer
-    assert choose_comparisons(store, first, peers=()).best is None
+    assert choose_comparisons(store, last).good[0] == first
+    assert choose_comparisons(store, first).good[0] == of_peer
+    alone = choose_comparisons(store, first, peers=())
+    assert (alone.good, alone.fallback) == ((), None)
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ from pcmklog.bundle import kinds
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.ingest.identity.nodes import COMMON
 from pcmklog.privacy.standins import find_standin_words
 from pcmklog.report.privacy.identity.free_text import find_free_names
@@ -169,7 +169,7 @@ def collect_names(store: Store) -> IdentifyingNames:
     free: set[tuple[str, str]] = set()
     like_standins = find_standin_words("\n".join(row.path for row in store.sources).encode(errors="replace"))
     for chunk in store.rows(CHUNKS):
-        text = decompress_frame(store.frames.read(chunk.place, chunk.size))
+        text = read_chunk_text(store.frames, chunk)
         free.update(find_free_names(text))
         like_standins |= find_standin_words(text)
         for kind, name in _find_names(text, is_log=chunk.role == "log"):

@@ -10,7 +10,7 @@ import numpy as np
 
 from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.shapes.records import MAX_HEADER
@@ -60,7 +60,7 @@ def read_records(
     texts = {source.id: source for source in store.sources if source.role == "text"}
     for chunk in sorted((chunk for chunk in store.chunks if get_place(chunk) in places), key=get_place):
         if (source := texts.get(chunk.source)) and not NO_SERVICE_LOG.search(source.path):
-            records = _cut_records(_unpack(store, chunk), words, is_wanted)
+            records = _cut_records(read_chunk_text(store.frames, chunk), words, is_wanted)
             yield from _add_times(store, source, chunk, records)
 
 
@@ -69,7 +69,7 @@ def search_logs(
 ) -> Iterator[Hit]:
     """Yield the records that have one of the words, from chunks as `find_chunks` returns them."""
     for chunk in sorted(chunks, key=get_place):
-        text = _unpack(store, chunk)
+        text = read_chunk_text(store.frames, chunk)
         if not any(word in text for word in words):
             continue
         lines = unpack_records(store, chunk) if chunk.signs & Marker.RESET else unpack_chunk(store, chunk, text)
@@ -117,7 +117,3 @@ def _respell_header(record: str) -> str:
 def get_place(chunk: Row) -> Place:
     """Return what a chunk is known by."""
     return chunk.source, chunk.first_line
-
-
-def _unpack(store: Store, chunk: Row) -> bytes:
-    return decompress_frame(store.frames.read(chunk.place, chunk.size))

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED, find_service_logs
@@ -95,4 +95,4 @@ def _list_stored_texts(store: Store) -> list[Row]:
 
 def _read_head(store: Store, source: Row) -> bytes:
     chunk = get_chunks(store, source.id)[0]
-    return decompress_frame(store.frames.read(chunk.place, chunk.size))
+    return read_chunk_text(store.frames, chunk)

@@ -9,7 +9,7 @@ import numpy as np
 
 from pcmklog.common.decoding import decode_part
 from pcmklog.common.windows import DAY_S
-from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.command_lines import KnownLines
 from pcmklog.ingest.files.markers import Marker, find_offsets
@@ -71,7 +71,7 @@ def _date_lines(store: Store, found: Sequence[tuple[Row, Mapping[int, bytes]]]) 
 
 
 def _search_chunk(store: Store, chunk: Row, marks: Sequence[bytes]) -> Iterator[Hit]:
-    text = _unpack(store, chunk)
+    text = read_chunk_text(store.frames, chunk)
     spans = [*_find_lines(marks, text)]
     if spans and chunk.signs & Marker.RESET:
         lines = unpack_records(store, chunk)
@@ -95,7 +95,7 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
     """Yield the lines that have one of the marks and a timestamp, from chunks of a file of another program."""
     clock = get_clock(store, source.node)
     for chunk in chunks:
-        text = _unpack(store, chunk)
+        text = read_chunk_text(store.frames, chunk)
         number, counted = chunk.first_line, 0
         for start, end in _find_lines(marks, text):
             number, counted = number + text.count(b"\n", counted, start), start
@@ -114,10 +114,6 @@ def get_chunks(store: Store, source: int) -> Sequence[Row]:
 @once
 def _group_chunks(store: Store) -> dict[int, list[Row]]:
     return dict(group_rows(sorted(store.chunks, key=lambda chunk: chunk.first_line), "source"))
-
-
-def _unpack(store: Store, chunk: Row) -> bytes:
-    return decompress_frame(store.frames.read(chunk.place, chunk.size))
 
 
 def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:

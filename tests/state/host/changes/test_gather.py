@@ -32,7 +32,7 @@ def test_a_login_in_a_journal_in_json(tmp_path):
 
 
 def test_nothing_is_unpacked_without_such_lines(tmp_path, monkeypatch):
-    monkeypatch.delattr(records, "decompress_frame")
+    monkeypatch.delattr(records, "read_chunk_text")
     assert not read_messages(tmp_path, "sshd[5]: Accepted publickey for anna from 192.0.2.7 port 1 ssh2")
 
 
