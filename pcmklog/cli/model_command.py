@@ -13,16 +13,22 @@ from select import PIPE_BUF
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+from rich.cells import cell_len
+
 from pcmklog.common.decoding import decode_text
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.unwrap import undo_wrapping
 
 MAX_ANSWER, MAX_ERRORS = 100_000, 20_000_000  # bytes; clients draw their progress on standard error
 MAX_REASON, CHUNK = 200, 65_536
 TERMINATION_GRACE_S = 1.0  # that a command gets to end before it is killed
 COMMAND_POLL_S = 0.2  # between two checks whether the command has ended
 NOT_FOUND = 127  # the shell's exit status
+
+MARGIN, LONGEST_WORD = 75, 70  # columns, where the output is no terminal
+LINE_BREAK = "\x1b[K\n"
+ERASED_WORD = compile_lazily(r"\x1b\[(\d{1,3})D\x1b\[K\n")
 
 
 class ModelCommand(NamedTuple):
@@ -63,7 +69,7 @@ class ModelCommand(NamedTuple):
                 _end_process_group(process)
         if process.returncode or not answer.strip():
             raise PcmklogError(_describe_failure(process.returncode, errors))
-        return strip_terminal_codes(undo_wrapping(decode_text(answer)).encode()).decode()
+        return strip_terminal_codes(_undo_wrapping(decode_text(answer)).encode()).decode()
 
 
 def _exchange_bytes(process: subprocess.Popen[bytes], prompt: bytes, timeout_s: int) -> tuple[bytes, bytes]:
@@ -120,3 +126,34 @@ def _describe_failure(status: int, errors: bytes) -> str:
     what = {0: "printed no answer", NOT_FOUND: "was not found"}.get(status, other)
     lines = strip_terminal_codes(errors[-CHUNK:]).decode(errors="replace").strip().splitlines()
     return f"The model's command {what}" + (f" ({lines[-1][:MAX_REASON]})." if lines else ".")
+
+
+# ----------------------------------------------------------------------
+# Undo the word wrapping of `ollama run`, which wraps even in a pipe (`displayResponse` in its cmd/cmd.go).
+#
+# At the margin it erases the begun word, breaks the line, and prints that word again.  A word that fills nearly a whole
+# line is printed again without being erased.
+
+
+def _undo_wrapping(text: str) -> str:
+    """Return the text that the model wrote; one without such line breaks is unchanged."""
+    if LINE_BREAK not in text:
+        return text
+    kept, word, column, place = [], "", 0, 0
+    while place < len(text):
+        start = place
+        if erased := ERASED_WORD.match(text, place):
+            column = int(erased[1])
+            place = erased.end() + (len(word) if cell_len(word) == column else column)
+        elif column >= MARGIN and not word and text.startswith(LINE_BREAK, place):
+            place, column = place + len(LINE_BREAK), 0
+        elif column == MARGIN and cell_len(word) > LONGEST_WORD and text.startswith(word, place):
+            place, word, column = place + len(word), "", -1  # the next character is not counted
+        letter = text[place : place + 1]
+        kept.append(letter)
+        column += cell_len(letter)
+        if place == start:  # the character at a break neither joins nor ends ollama's word
+            word = "" if letter in " \t\r\n" or cell_len(letter) > 1 else word + letter
+            column = 0 if letter in "\r\n" else column
+        place += 1
+    return "".join(kept)

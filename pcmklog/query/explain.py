@@ -1,8 +1,8 @@
-"""What log lines mean: what they report, whether they are harmless, their known problems, and where they come from."""
+"""Answer `pcmklog explain`: what a log line, an option, an agent or a service means, and where that is known from."""
 
 import shutil
 import textwrap
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from importlib.resources import files
 from pathlib import Path
 from typing import NamedTuple
@@ -10,16 +10,20 @@ from typing import NamedTuple
 from pcmklog.bundle import open_bundle
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.atomic_write import make_temporary_folder
+from pcmklog.incidents.catalogue.meaning_steps import fill_cause
+from pcmklog.incidents.causes.configuration import list_service_logs
 from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.ingest.catalog.meanings import describe_line, name_subject
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
+from pcmklog.parsers.options import Option, Scope, find_options
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
-from pcmklog.query.explain_options import describe_options
-from pcmklog.query.explain_recoveries import describe_recovery
-from pcmklog.query.explain_services import describe_agent_line, describe_service
-from pcmklog.report.narrative.agent_lines import TAG
+from pcmklog.parsers.software.declarations import Declaration, find_declaration
+from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
+from pcmklog.parsers.software.meanings import SORTS
+from pcmklog.query.explain_recoveries import LabelledRow, describe_recovery
+from pcmklog.report.narrative.agent_lines import TAG, AgentLine, read_agent_line
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
@@ -34,7 +38,7 @@ from pcmklog.rules.known.table import Problem, list_problems
 from pcmklog.rules.known.wording import search_wording
 from pcmklog.rules.known.words import describe_match, describe_releases, write_check, write_remedy
 from pcmklog.store import Row, Store
-from pcmklog.words import COMMAND, full_stop
+from pcmklog.words import COMMAND, full_stop, listing
 
 AGENT_GUIDE = "agents"  # the name under which the guide for AI agents is printed
 RULE_CODE = compile_lazily(r"[A-Za-z]{2,5}\d{3}")
@@ -44,10 +48,47 @@ WIDTH, LABEL_WIDTH = 80, 12
 MAX_NEARBY = 60  # lines on either side, which may confirm a problem or rule it out
 EVENTS = "select line, template, daemon, level, text from raw_event order by line"
 UNWRAPPED = ("wording", "source", "function", "releases", "rules")
-Rows = Iterable[tuple[str, str]]
+Rows = Iterable[LabelledRow]
 
 RULE_PAGE_WIDTH = 120
 INIT_SYSTEMS = {"systemd": "systems with systemd", "sysv": "systems with init scripts"}
+
+SETTING = compile_lazily(r"(?P<path>[\w.\[\]-]+\.)?(?P<name>[\w#-]+)(?: *= *[\"']?(?P<value>[^\s\"']*)[\"']?)?")
+SECTIONS: Mapping[str, tuple[Scope, ...]] = {
+    "totem": ("totem",),
+    "quorum": ("quorum",),
+    "nodelist": ("totem", "quorum"),
+}
+"""The sections of corosync.conf with which a path may begin, and the scopes that have their options."""
+PLACES: Mapping[Scope, tuple[str, str]] = {
+    "cluster": ("cluster property", "crm_config of the CIB"),
+    "node": ("node attribute", "the attributes of a node, permanent or until it restarts"),
+    "resource": ("meta attribute of a resource", "meta_attributes of the resource or its parent, or rsc_defaults"),
+    "group": ("meta attribute of a group", "meta_attributes of the group"),
+    "clone": ("meta attribute of a clone", "meta_attributes of the clone, or rsc_defaults"),
+    "remote": ("parameter of a remote node", "instance_attributes of its ocf:pacemaker:remote resource"),
+    "operation": ("option of an operation", "the op of a resource, or op_defaults"),
+    "location": ("option of a location constraint", "rsc_location, or its rule"),
+    "colocation": ("option of a colocation constraint", "rsc_colocation"),
+    "order": ("option of an order constraint", "rsc_order"),
+    "set": ("option of a resource set", "resource_set of a constraint"),
+    "ticket": ("option of a ticket constraint", "rsc_ticket"),
+    "device": ("parameter of a fence device", "instance_attributes of the device"),
+    "totem": (
+        "totem option of Corosync",
+        "corosync.conf, in the section totem, or in its subsection interface if the option belongs to one link",
+    ),
+    "quorum": ("quorum option of Corosync", "corosync.conf, in the section quorum or its device"),
+    "sbd": ("setting of sbd", "/etc/sysconfig/sbd or /etc/default/sbd"),
+}
+"""What an option of each scope is called, and where it is set."""
+OTHER_PLACES = {
+    "msgwait": "the header of each sbd disk, which `sbd dump` shows",
+    "quorum_votes": "corosync.conf, in a node of the section nodelist",
+    "nodeid": "corosync.conf, in a node of the section nodelist, or in the section totem",
+    "OCF_CHECK_LEVEL": "instance_attributes of the op",
+}
+PRODUCT_NAMES = {"pacemaker": "Pacemaker", "corosync": "Corosync", "sbd": "sbd"}
 
 
 class LineExplanation(NamedTuple):
@@ -83,7 +124,7 @@ def explain_lines(
         row = logged.get(at)
         template = templates.get(row.template) if row else None
         message = row.text if row else LEVEL.sub("", record.text)
-        of_service = tuple(describe_agent_line(record.text, record.program, message, shell))
+        of_service = tuple(_describe_agent_line(record.text, record.program, message, shell))
         is_of_agent = of_service and TAG.search(record.text)  # the wording of a daemon may fit by chance
         template = template or (None if is_of_agent else (catalog.find(message.strip()) or (None,))[0])
         nearby = records[max(at - MAX_NEARBY, 0) : at + MAX_NEARBY]
@@ -125,7 +166,7 @@ def describe_name(text: str, rules: Sequence[Rule], shell: str | None = None) ->
     name = text.strip()
     if name.lower() == AGENT_GUIDE:
         return files("pcmklog").joinpath("skills/pcmklog/SKILL.md").read_text("utf-8")
-    sections = *describe_recovery(name, shell), *describe_options(name)
+    sections = *describe_recovery(name, shell), *_describe_options(name)
     pages = (f"{flatten_text(heading)}\n{_format_rows(rows)}" for heading, rows in sections)
     return "\n".join(filter(None, (_describe_subject(name, rules, shell), *pages)))
 
@@ -134,7 +175,7 @@ def _describe_subject(name: str, rules: Sequence[Rule], shell: str | None) -> st
     """Return the page of the known problem, service or rule of this name; nothing if there is none."""
     if problem := next((one for one in list_problems() if one.id == name.strip("[]")), None):
         return format_problem(problem)
-    if AGENT_NAME.fullmatch(name) and (service := describe_service(name)):
+    if AGENT_NAME.fullmatch(name) and (service := _describe_service(name)):
         return f"{flatten_text(service[0])}\n{_format_rows(service[1])}"
     return describe_rule(name, rules, shell) if RULE_CODE.fullmatch(name) else ""
 
@@ -266,3 +307,125 @@ def _describe_need(need: Need) -> str:
     if need.key == "init":
         return INIT_SYSTEMS[str(need.wanted)]
     return Environment().describe_undecided({need.key: need.wanted})
+
+
+def _describe_options(text: str) -> list[tuple[str, list[LabelledRow]]]:
+    """Return a heading and rows for each option that NAME, NAME=VALUE or a path such as totem.token can mean."""
+    if not (setting := SETTING.fullmatch(text)):
+        return []
+    options = find_options(setting["name"])
+    if path := setting["path"]:
+        scopes = SECTIONS.get(path.removeprefix("runtime.config.").partition(".")[0], ())
+        options = [option for option in options if option.scope in scopes]
+    return [(f"{one.name}: {PLACES[one.scope][0]}", [*_list_rows(one, setting["value"])]) for one in options]
+
+
+def _list_rows(option: Option, value: str | None) -> Iterator[LabelledRow]:
+    yield "meaning", option.what
+    yield "value", _describe_value(option, value) if value else ""
+    yield "set in", OTHER_PLACES.get(option.name, PLACES[option.scope][1])
+    fixed, computed = option.describe_default(), option.default_text
+    defaults = (fixed, computed) if option.default else (computed, fixed)  # the present one first
+    yield from _label_first("default", [*filter(None, defaults)] or ["none"])
+    yield "releases", _describe_releases(option)
+    yield from _label_first("choices", [f"{_spell(option, one)}: {what}" for one, what in option.values.items()])
+    yield "also", ", ".join(option.aliases)
+
+
+def _describe_value(option: Option, value: str) -> str:
+    """Return what a value means as a choice, and whether it is the default."""
+    parsed = option.parse_value(value)
+    meaning = option.values.get(str(parsed), "")
+    if option.type == "choice" and not meaning:
+        return f"{value} is not one of the choices."
+    defaults = [parsed == option.parse_value(one) for one in option.list_defaults()]
+    if not option.default:
+        return f"{value}: {meaning}" if meaning else ""
+    usual = "the usual default" if option.default_text else "the default"
+    verdict = usual if all(defaults) else "the default of some releases" if any(defaults) else f"not {usual}"
+    return f"{value} is {verdict}. {meaning}".strip()
+
+
+def _describe_releases(option: Option) -> str:
+    ends = [f"{word} {release}" for word, release in (("since", option.since), ("up to", option.until)) if release]
+    return f"{PRODUCT_NAMES[option.product]} {', '.join(ends)}" if ends else ""
+
+
+def _spell(option: Option, choice: str) -> str:
+    """Return a choice as it is written in the CIB, where roles and the kinds of orders have a capital."""
+    return choice.capitalize() if option.type == "role" or option.default.istitle() else choice
+
+
+def _label_first(label: str, texts: list[str]) -> Iterator[LabelledRow]:
+    return (("" if at else label, text) for at, text in enumerate(texts))
+
+
+def _describe_agent_line(line: str, program: str, message: str, shell: str | None = None) -> list[LabelledRow]:
+    """Return the class, the cause and the step of a line, whose `message` a `program` wrote; nothing if unknown."""
+    found = read_agent_line(line, program, message)
+    return [*_describe_meaning(found, shell)] if found else []
+
+
+def _describe_meaning(found: AgentLine, shell: str | None) -> Iterator[LabelledRow]:
+    meaning, software, values = found
+    yield "service", software.name
+    yield "means", full_stop(SORTS[meaning.means].capitalize())
+    yield "parameter", values.get("name", "")
+    yield "likely" if meaning.entry.get("is_likely") else "cause", fill_cause(meaning, values)
+    if meaning.means == "symptom" and software.has_own_log:
+        log = " or ".join(list_service_logs(software, None)) or "the service's own log"
+        yield "look in", f"{log}, just before this line"
+    yield from (("" if at else "step", line) for at, line in enumerate(found.write_step_lines(shell)))
+    yield "prevent", meaning.entry.get("prevent", "")
+
+
+def _describe_service(name: str) -> tuple[str, list[LabelledRow]] | None:
+    """Return the heading and the rows for an agent, a unit or a service; None if nothing is known of that name."""
+    software = find_software(name)
+    declared = next(filter(None, map(find_declaration, (name, *software.agents))), None)
+    if software is UNKNOWN and declared is None:
+        return None
+    agents = f"the agent{'s' * (len(software.agents) > 1)} {listing(software.agents)}"
+    heading = f"{software.name}: {agents if software.agents else 'a service'}" if software.name else name
+    rows = *_list_facts(software), *(_list_declared(declared) if declared else ()), *_list_lines(software)
+    return heading, [*rows, *_list_known_problems(software)]
+
+
+def _list_declared(declared: Declaration) -> Iterator[LabelledRow]:
+    current = {name: one for name, one in declared.parameters.items() if not one.is_deprecated}
+    optional = (f"{name}={one.default}".rstrip("=") for name, one in current.items() if not one.is_required)
+    timeouts = (f"{' '.join(filter(None, key))} {seconds:g} s" for key, seconds in declared.timeouts.items())
+    yield "declared", f"by {declared.agent} in {declared.release}{'; promotable' * declared.is_promotable}"
+    yield "required", ", ".join(name for name, one in current.items() if one.is_required)
+    yield "optional", ", ".join(optional)
+    yield "timeouts", ", ".join(timeouts)
+
+
+def _list_facts(software: Software) -> Iterator[LabelledRow]:
+    yield "service", software.service
+    yield "provides", software.provides.replace("-", " ")
+    yield "programs", ", ".join(software.names)
+    yield "units", ", ".join(software.units)
+    yield "ports", ", ".join(software.ports)
+    yield "account", software.account.get("default", "")
+    yield "settings", ", ".join(software.configuration)
+    yield "folders", ", ".join(software.folders)
+    yield "logs", ", ".join(software.logs)
+    yield "sets", ", ".join((*software.attributes, *filter(None, [software.measures.get("default")])))
+    yield "fencing", ": ".join(software.fencing.values())
+    yield "monitor", "" if software.needs_monitor else software.monitor_harm or "It needs no recurring monitor."
+    yield "from", software.source
+
+
+def _list_lines(software: Software) -> Iterator[LabelledRow]:
+    """Yield a sample of each line by its class; `explain` with such a line shows its step."""
+    entries = [entry for name in (software.name, software.service) if name for entry in read_reasons(name)]
+    for means in SORTS:
+        yield from ((means, one.get("sample", one["pattern"])) for one in entries if one.get("means", "error") == means)
+
+
+def _list_known_problems(software: Software) -> Iterator[LabelledRow]:
+    names = {name.lower() for name in (software.name, *software.agents) if name}
+    for problem in list_problems():
+        if any(problem.id.startswith(f"{name}-") for name in names):
+            yield "known", f"{problem.title} [{problem.id}]"

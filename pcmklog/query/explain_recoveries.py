@@ -13,7 +13,7 @@ from pcmklog.rules.advice.runbook import Runbook, load_guides, load_runbooks
 from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.words import fill_placeholders
 
-Row = tuple[str, str]
+LabelledRow = tuple[str, str]
 NOT_PLAYED = "We have not tested this guide on a cluster, and nothing here is checked against yours."
 PLAYED = "We tested this runbook in our lab. `pcmklog analyze` checks it against your cluster, but this page does not."
 SPELLING = "Unless a step says otherwise, the commands are for current releases with systemd."
@@ -29,7 +29,7 @@ REPLICA_CASES = {
 }
 
 
-def describe_recovery(name: str, shell: str | None = None) -> Iterator[tuple[str, list[Row]]]:
+def describe_recovery(name: str, shell: str | None = None) -> Iterator[tuple[str, list[LabelledRow]]]:
     """Yield the heading and the rows of each section on a guide or a goal; nothing for another name."""
     for guide_name, guide in load_guides().items():
         if name == guide_name or _normalise(name) in map(_normalise, guide.get("aliases", ())):
@@ -45,7 +45,7 @@ def _normalise(alias: str) -> str:
     return re.sub(r"[\s:=`]", "", alias).lower()
 
 
-def _describe_guide(name: str, guide: Mapping[str, Any], shell: str | None) -> Iterator[tuple[str, list[Row]]]:
+def _describe_guide(name: str, guide: Mapping[str, Any], shell: str | None) -> Iterator[tuple[str, list[LabelledRow]]]:
     """Yield the steps of a guide, and its way back as a separate section."""
     stacks = guide["needs"].get("stack", [])
     stacks = [stacks] if isinstance(stacks, str) else stacks
@@ -63,18 +63,18 @@ def _describe_guide(name: str, guide: Mapping[str, Any], shell: str | None) -> I
 
 def _list_steps(
     template: str, label: str, shell: str | None, init: str | None = None, stack: str | None = None
-) -> Iterator[Row]:
+) -> Iterator[LabelledRow]:
     environment = Environment().with_facts(shell=shell, init=init, stack=stack)
     for number, step in enumerate(render_steps(template, environment), 1):
         for at, line in enumerate(state_goals(step).text.splitlines()):
             yield "" if at else label.format(number=number), line.strip()
 
 
-def _describe_replicas(shell: str | None) -> Iterator[tuple[str, list[Row]]]:
+def _describe_replicas(shell: str | None) -> Iterator[tuple[str, list[LabelledRow]]]:
     """Yield what the file of each service says on choosing a copy."""
-    services: dict[tuple[Row, ...], list[str]] = {}  # several agents of a service have the same steps
+    services: dict[tuple[LabelledRow, ...], list[str]] = {}  # several agents of a service have the same steps
     for software in list_software():
-        rows: list[Row] = []
+        rows: list[LabelledRow] = []
         for key, case in REPLICA_CASES.items():
             if template := software.replication.get(key):
                 rows += [("case", case), *_list_steps(f"1. {template}", "", shell)]
@@ -84,7 +84,7 @@ def _describe_replicas(shell: str | None) -> Iterator[tuple[str, list[Row]]]:
         yield f"With {' or '.join(names)}", [*steps]
 
 
-def _list_limits(book: Runbook) -> Iterator[Row]:
+def _list_limits(book: Runbook) -> Iterator[LabelledRow]:
     """Yield the hazards and the conditions that withhold a runbook, and what else it can bring about."""
     words = load_words()
     yield "tested", f"{PLAYED} {SPELLING}"
@@ -109,7 +109,7 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
             yield "", load_cautions()["failed-stop"]["general"]
 
 
-def _list_forms(book: Runbook, shell: str | None) -> Iterator[Row]:
+def _list_forms(book: Runbook, shell: str | None) -> Iterator[LabelledRow]:
     if book.check:
         yield from _list_steps(f"1. {book.check}", "check", shell)
     if book.power:

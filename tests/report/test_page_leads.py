@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead, Relation
 from pcmklog.model import Line
-from pcmklog.query.page.leads import arrange_changes
+from pcmklog.query.page.pane import arrange_changes
 from pcmklog.state.host.peers.peer_files import OWN_FILE
 
 

@@ -6,21 +6,22 @@ import shlex
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from time import monotonic
-from typing import IO, Any
+from typing import IO, Any, NamedTuple
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident
-from pcmklog.cli.watch.diagnosis_rows import list_rows
 from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
 from pcmklog.model import PcmklogError
+from pcmklog.report import facts, wording
+from pcmklog.report.data.postmortem.types import LABELS as PART_LABELS
 from pcmklog.report.wording import (
     escape_json_controls,
     flatten_text,
     parse_display_time,
     parse_utc_time,
 )
-from pcmklog.words import listing
+from pcmklog.words import NOBODY, listing
 
 Say = Callable[[str], None]
 INDENT = "   "
@@ -29,6 +30,10 @@ COMMAND_TIMEOUT_S = 60.0  # seconds that a command may take
 MAX_RUNNING = 8  # commands at a time
 MAX_NAMED_LOGS = 3  # logs that are named at the beginning
 COLOURS = {"critical": "1;31", "error": "31", "warning": "33", RESOLVED: "32"}
+
+LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": PART_LABELS["worse"]}
+BASES = {"same time": " (around the same time)"}
+"""What is added to a statement whose link to the incident is not logged and does not follow from names."""
 
 
 def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
@@ -45,7 +50,7 @@ def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
     lines += [INDENT + flatten_text(sentence) for sentence in details["brief"]]
     lines += [f"{INDENT}Not back yet: {flatten_text(listing(details['away']))}."] if details["away"] else []
     if event.what != RESOLVED:
-        lines += [f"{INDENT}{row.label}: {flatten_text(row.text)}" for row in list_rows(details)]
+        lines += [f"{INDENT}{row.label}: {flatten_text(row.text)}" for row in _list_rows(details)]
         lines += [f"{INDENT}{flatten_text(line['file'])}: {flatten_text(line['text'])}" for line in details["log"][:1]]
         lines += [f"{INDENT}Next: {flatten_text(details['next'])}"] if details["next"] else []
     return "".join(f"{line}\n" for line in lines)
@@ -163,3 +168,31 @@ def describe_start(names: Sequence[str], before: Sequence[DetectedIncident]) -> 
     latest = max((seen.details for seen in before), key=lambda details: details["began"] or "")
     count = "1 incident" if len(before) == 1 else f"{len(before)} incidents, the latest"
     return f"{watched}. Before now: {count}: {_format_day(latest)}{latest['title']}"
+
+
+class DiagnosisRow(NamedTuple):
+    """One labelled row of a diagnosis, with the log line that supports it."""
+
+    label: str
+    text: str
+    evidence: Mapping[str, Any] | None = None
+
+
+def _list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
+    """Return the statements of an incident, then what was searched and ruled out; its sentences have the chain."""
+    diagnosis = incident.get("diagnosis") or {}
+    statements = (one for one in diagnosis.get("statements") or () if one["role"] not in ("trigger", "cause"))
+    rows = [_describe(statement, incident.get("began")) for statement in statements]
+    if node := diagnosis.get("searched"):
+        rows.append(DiagnosisRow("Searched", f"no reason was found in the logs of {node}"))
+    if ruled_out := diagnosis.get("ruled_out"):
+        rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
+    return rows
+
+
+def _describe(statement: Mapping[str, Any], began: str | None) -> DiagnosisRow:
+    when = wording.format_timestamp(statement["at"], began).split(".")[0] if statement["at"] else ""
+    where = " ".join(filter(None, (when, statement["node"] != NOBODY and statement["node"])))
+    text = f"{where}{': ' * bool(where)}{statement['text']}{BASES.get(statement['basis'], '')}"
+    label = LABELS.get(statement["role"]) or facts.capitalize_sentence(statement["role"])
+    return DiagnosisRow(label, text, next(iter(statement["evidence"]), None))

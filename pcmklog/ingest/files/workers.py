@@ -6,17 +6,18 @@ safely (macOS, Windows) there are no workers, and the work is done by the proces
 
 import os
 import pickle
+import shutil
 import signal
 import sys
+import tempfile
 import threading
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from mmap import mmap
 from pathlib import Path
 from typing import TYPE_CHECKING
-
-from pcmklog.ingest.files.task_file import TaskFile
 
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
@@ -24,6 +25,10 @@ if TYPE_CHECKING:
 MAX_WAITING_RESULTS = 16  # results that wait for an earlier one
 TASKS_PER_WORKER = 3  # tasks that a process has: enough for the time in which this one does a slow task, or stores rows
 SLOT_BYTES = 1 << 22  # bytes of memory for a task, and then for what became of it
+
+FILE_SLOT_BYTES = 1 << 23
+"""The distance between two tasks in the file.  The part of a slot that was never written takes no disk space."""
+SHARE_OF_FREE_SPACE = 0.25  # the text of the bundle and the tables need the same directory
 
 
 def can_fork() -> bool:
@@ -280,3 +285,33 @@ class Workers[Task, Result]:
                 except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
                     result = error
                 line.send(place, result, whole=True)
+
+
+class TaskFile[Task]:
+    """A file without a name that has `capacity` slots, which are reused.  Creating it may raise OSError."""
+
+    def __init__(self, max_tasks: int) -> None:
+        free_bytes = shutil.disk_usage(tempfile.gettempdir()).free
+        self.capacity = min(max_tasks, int(free_bytes * SHARE_OF_FREE_SPACE) // FILE_SLOT_BYTES)
+        self._file = tempfile.TemporaryFile(buffering=0, prefix="pcmklog-")  # noqa: SIM115 - see `close`
+        self._free = [slot * FILE_SLOT_BYTES for slot in reversed(range(self.capacity))]
+
+    def put(self, task: Task) -> Callable[[], Task] | None:
+        """Store a task, and return the function that takes it out again; None if the task could not be stored."""
+        data = pickle.dumps(task, pickle.HIGHEST_PROTOCOL)
+        if not self._free or len(data) > FILE_SLOT_BYTES:
+            return None
+        try:
+            written = os.pwrite(self._file.fileno(), data, self._free[-1])
+        except OSError:
+            return None
+        return partial(self._take, self._free.pop(), written) if written == len(data) else None
+
+    def _take(self, offset: int, size: int) -> Task:
+        task: Task = pickle.loads(os.pread(self._file.fileno(), size, offset))  # noqa: S301 - written by this process
+        self._free.append(offset)
+        return task
+
+    def close(self) -> None:
+        """Free the disk space."""
+        self._file.close()
