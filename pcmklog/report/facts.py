@@ -102,6 +102,11 @@ def list_internal_errors(report: Row) -> list[Row]:
     return [row for row in get_rows(report, "unread") if row.get("code") == INTERNAL_ERROR]
 
 
+def has_whole_logs(report: Row) -> bool:
+    """Return whether the input has logs from which nobody has picked lines, so that silence in them is evidence."""
+    return not (is_excerpt(report) or has_no_logs(report))
+
+
 def is_excerpt(report: Row) -> bool:
     """Return whether the input is a few lines that somebody chose."""
     return bool(get_section(report, "bundle").get("is_excerpt"))

@@ -81,7 +81,7 @@ def withhold_blind_all_clear(store: Store, report: Row, result: Result) -> Resul
     Such logs may be from another host or period, or the cluster may log elsewhere.
     """
     is_quiet = result.status == "no-fault" and result.mood == "healthy"
-    rests_on_logs = not (facts.is_excerpt(report) or facts.has_no_logs(report) or get_rows(report, "snapshots"))
+    rests_on_logs = facts.has_whole_logs(report) and not get_rows(report, "snapshots")
     if is_quiet and rests_on_logs and not store.rows(ANY_CLUSTER_EVENT):
         return Result("No result: no message of the cluster was recognised in these logs", "warned", "incomplete")
     return result

@@ -30,7 +30,7 @@ def build_review(writer: Writer) -> Document:
     if writer.reader == "engineer" and no_incident.is_disputed(writer) and not writer.noted.get("title"):
         blocks += make_paragraphs(no_incident.state_result(writer), tone="strong")
     blocks += [*no_incident.write_opening(writer), *no_incident.write_answer(writer), *byline, *statements]
-    if writer.reader == "engineer" or facts.is_excerpt(report) or facts.has_no_logs(report):
+    if writer.reader == "engineer" or not facts.has_whole_logs(report):
         return Document(title, [*blocks, *write_review(writer, is_complete=True)])
     return Document(title, [*blocks, *_write_for_customer(writer)])
 

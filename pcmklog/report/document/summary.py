@@ -47,7 +47,7 @@ MAX_QUOTED_CHARACTERS = 160  # with its citation, a line of evidence then takes 
 def build_summary(report: Report) -> Document:
     """Return the summary of a report."""
     writer = Writer(report, "engineer", repeats_date=False)
-    has_no_timeline = excerpt.has_account(writer) or facts.is_excerpt(report) or facts.has_no_logs(report)
+    has_no_timeline = excerpt.has_account(writer) or not facts.has_whole_logs(report)
     if has_no_timeline:  # the complete text is then short, and explains each line of the input
         return full_text.build_full_text(report)
     accounts = overview.put_concluded_first(list_accounts(writer))

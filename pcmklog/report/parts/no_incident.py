@@ -47,8 +47,7 @@ def state_result(writer: Writer) -> Text:
 
 
 def _has_answer(writer: Writer) -> bool:
-    is_whole = not (facts.is_excerpt(writer.report) or facts.has_no_logs(writer.report))
-    return is_whole and bool(writer.postmortem.get("narrative", {}).get("final_state"))
+    return facts.has_whole_logs(writer.report) and bool(writer.postmortem.get("narrative", {}).get("final_state"))
 
 
 def write_answer(writer: Writer, *, is_brief: bool = False) -> Iterator[Block]:

@@ -12,9 +12,8 @@ import pytest
 
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files import workers
 from pcmklog.ingest.files.read import read_bundle
-from pcmklog.ingest.files.workers import Workers
+from pcmklog.ingest.files.workers import FILE_SLOT_BYTES, Workers
 from pcmklog.ingest.scanner import scan
 from pcmklog.store import Store
 
@@ -62,7 +61,7 @@ def test_a_backlog_does_not_stay_in_memory():
 
 def test_a_backlog_ends_when_the_file_takes_no_more():
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (2 * workers.FILE_SLOT_BYTES + 1000, limits[1]))
+    resource.setrlimit(resource.RLIMIT_FSIZE, (2 * FILE_SLOT_BYTES + 1000, limits[1]))
     try:
         assert run_backlog(SIZES) < sum(SIZES) / 4
     finally:
@@ -70,7 +69,7 @@ def test_a_backlog_ends_when_the_file_takes_no_more():
 
 
 def test_a_task_that_is_too_large_for_the_file_keeps_its_place():
-    assert run_backlog([*SIZES[:20], workers.FILE_SLOT_BYTES, *SIZES[:20]]) < 4 * workers.FILE_SLOT_BYTES
+    assert run_backlog([*SIZES[:20], FILE_SLOT_BYTES, *SIZES[:20]]) < 4 * FILE_SLOT_BYTES
 
 
 def test_without_a_temporary_directory_there_is_no_backlog(tmp_path, monkeypatch):
