@@ -102,14 +102,14 @@ def test_a_resource_has_the_reasons_for_each_of_its_moves(case):
     ]
     assert not any("p2" in step.text and "unrunnable" in step.text for step in moved.why)
     told = transitions_text.render_selection([started, moved], "vip", 100, "case.tar")
-    assert "because: Node failure" in told
+    assert "pcmk-3: The other nodes lost this node" in " ".join(told.split())
     with pytest.raises(PcmklogError, match=r"Nothing was planned for vipp, but for .*vip"):
         asked(case, "vipp")
 
 
-def test_a_plan_has_no_results_of_a_later_one(split):
+def test_a_blocked_action_has_no_result_of_a_later_plan(split):
     alone = next(plan for plan in asked(split, "0") if plan.node == "pcmk-3")
-    assert {step.text.partition(": ")[2] for step in alone.actions} == {"no result in these logs"}
+    assert {step.text.partition(": ")[2] for step in alone.actions} == {"blocked because of no quorum"}
 
 
 def test_they_are_written_as_a_list_in_full_and_as_json(case):
@@ -131,8 +131,33 @@ def test_a_plan_that_is_made_again_has_the_same_reasons(split):
 def test_old_releases_say_why_in_other_words():
     old = examine_once(ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2")
     why = {step.text for plan in asked(old, "") for step in plan.why}
-    assert "Peer Cancelled" in why
+    assert "Non-status change" in why
     assert not any("Triggered transition abort" in text for text in why)
+
+
+@pytest.mark.slow
+def test_transitions_of_one_second_have_their_own_reasons_actions_and_ends():
+    old = examine_once(ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2")
+    stopped, completed, shutdown = (plan for plan in asked(old, "") if plan.node == "node1" and plan.actions)
+    assert (stopped.result, completed.result, shutdown.result) == ("stopped", "complete", "complete")
+    assert [step.text for step in (*stopped.actions, *completed.actions)] == [
+        "start fs-data on node1: skipped",
+        "start fs-data on node1: ok at 07:42:40",
+        "start vip on node1: ok at 07:42:40",
+    ]
+    assert [any("vip added" in step.text for step in plan.why) for plan in (stopped, completed)] == [False, True]
+
+
+@pytest.mark.slow
+def test_a_recovery_that_was_stopped_does_not_repeat_the_failure_before_it():
+    late = examine_once(ROOT / "sample_logs/ordering/late-database.tar.xz")
+    moved, recovered = (plan for number in "67" for plan in asked(late, number) if plan.node == "app1")
+    assert (moved.result, recovered.result) == ("failed", "stopped")
+    assert [step.text for step in recovered.actions] == ["recover api on app2: skipped after the stop at 10:52:37"]
+    why = " ".join(step.text for step in moved.why)
+    assert "app2: The node rejoined the cluster" in why
+    assert "move orders-ip and api from app1 to app2 because location constraint orders-home" in why
+    assert "Peer " not in why
 
 
 @pytest.mark.slow

@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.analyze import examine
-from pcmklog.incidents.causes.plans import FAILED, OK, list_plans
 from pcmklog.model import Finding
+from pcmklog.report.transitions import FAILED, OK, list_plans
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.transitions import list_transitions

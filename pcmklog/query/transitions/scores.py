@@ -9,7 +9,7 @@ from pathlib import Path
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database import atomic_write
-from pcmklog.incidents.causes.plans import Score
+from pcmklog.report.transitions import Score
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"

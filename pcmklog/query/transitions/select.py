@@ -7,11 +7,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.incidents.causes.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import date_incident
 from pcmklog.query.timeline import time_parser, zone_hint
 from pcmklog.query.transitions.scores import simulate_scores
+from pcmklog.report.transitions import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

@@ -5,11 +5,11 @@ from functools import cache
 
 from pcmklog.common.spans import merge_spans
 from pcmklog.common.windows import INCIDENT_MARGIN_S
-from pcmklog.incidents.causes.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.incident import Incident
 from pcmklog.model import GRAVE, Finding, Section
+from pcmklog.report.transitions import FAILED, TRIGGERS, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
@@ -17,7 +17,9 @@ MAX_PLANS, MAX_STEPS = 20, 12
 MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
 PLAN_LOOK_AHEAD_S = 4500.0  # after an incident, for the results of slow actions
 PLAN_LOOK_BACK_S = 1800.0  # before an incident, for a transition that was in progress
-LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "scheduler.unrunnable": 3}
+REASON_RANKS = dict.fromkeys(TRIGGERS, 1) | {
+    "resource.failure_recorded": 1, "transition.aborted": 2, "scheduler.unrunnable": 3,
+}  # fmt: skip
 """Reasons that come after those from the input, from changes and from the scheduler's decisions."""
 
 
@@ -62,9 +64,8 @@ def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, 
     began = min([incident.began, *(row.began for row in incident.outages if row.began)])
     # A warning, such as a ban after failures, may last to the end of the logs.
     ends = [one.until if one.until and one.severity in GRAVE else one.at for one in findings]
-    return began, max(
-        filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began
-    ) + INCIDENT_MARGIN_S
+    last = max(filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began)
+    return began, last + INCIDENT_MARGIN_S
 
 
 def _choose(plans: Sequence[Plan]) -> list[Plan]:
@@ -74,7 +75,7 @@ def _choose(plans: Sequence[Plan]) -> list[Plan]:
 
 
 def _describe(plan: Plan) -> Section:
-    why = sorted(plan.why, key=lambda step: (LESS_TELLING.get(step.kind, 0), step.ts is not None))
+    why = sorted(plan.why, key=lambda step: (REASON_RANKS.get(step.kind, 0), step.ts is not None))
     actions = plan.actions if len(plan.actions) <= MAX_STEPS else sorted(plan.actions, key=_is_well)
     return {
         "number": plan.number,

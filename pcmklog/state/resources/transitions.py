@@ -1,5 +1,7 @@
 """What schedulers planned, transition by transition."""
 
+from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
@@ -9,7 +11,7 @@ from pcmklog.store import Query, Row, Store, once
 PLANNED = Query(
     requires="resource.* | node.shutdown_scheduled | fencing.* | transition.calculated",
     sql="""
-select id, ts, node as scheduler, kind, fields->>'rsc' as resource, fields->>'where' as place,
+select id, ts, source, line, node as scheduler, kind, fields->>'rsc' as resource, fields->>'where' as place,
   coalesce(fields->>'node', fields->>'target') as about, fields->>'transition' as number, fields->>'reason' as reason,
   regexp_extract(text, '\\bpe-(?:input|warn|error)-\\d+') as saved
 from event
@@ -24,6 +26,14 @@ order by scheduler, ts, id
 ROLES = frozenset(["Started", "Stopped", "Master", "Slave", "Promoted", "Unpromoted", "blocked", "unmanaged", "FAILED"])
 
 
+class LogPosition(NamedTuple):
+    """The time and the address of a line.  The address orders the lines of a log that has only whole seconds."""
+
+    ts: float
+    source: int
+    line: int
+
+
 class Move(NamedTuple):
     """A planned action on one resource: what, from where, to where, and the scheduler's reason if it gave one."""
 
@@ -34,13 +44,16 @@ class Move(NamedTuple):
     ts: float
     event: int
     reason: str = ""
+    is_blocked: bool = False  # the scheduler only says what it would do if it could
 
 
 @dataclass
 class Transition:
-    """What one scheduler planned at one moment."""
+    """What one scheduler planned at one moment.  The `last_line` has the number of the transition."""
 
     scheduler: str
+    first_line: LogPosition
+    last_line: LogPosition
     number: str | None = None
     ts: float = 0.0
     event: int | None = None
@@ -69,7 +82,9 @@ def _read_transitions(store: Store, since: float, until: float) -> list[Transiti
     found: list[Transition] = []
     current: dict[str, Transition] = {}
     for row in store.cached_rows("event", PLANNED, since, until):
-        now = current.setdefault(row.scheduler, Transition(row.scheduler))
+        position = LogPosition(row.ts, row.source, row.line)
+        now = current.setdefault(row.scheduler, Transition(row.scheduler, position, position))
+        now.last_line = position
         if row.kind == "transition.calculated":
             now.number, now.ts, now.event, now.saved = row.number, row.ts, row.id, row.saved or ""
             found.append(current.pop(row.scheduler))
@@ -80,8 +95,27 @@ def _read_transitions(store: Store, since: float, until: float) -> list[Transiti
         elif row.kind.startswith("fencing."):
             now.fences.add(row.about)
         elif row.resource:
-            now.moves.append(parse_move(row)._replace(reason=row.reason or ""))
+            reason = row.reason or ""
+            is_blocked = reason.endswith("(blocked)") or (row.place or "").endswith("- blocked")
+            now.moves.append(parse_move(row)._replace(reason=reason, is_blocked=is_blocked))
     return sorted(found, key=lambda transition: transition.ts)
+
+
+def count_earlier(positions: Sequence[LogPosition], line: LogPosition, *, is_reaction: bool) -> int:
+    """Return how many of the sorted `positions` precede a line.
+
+    Lines of the same time in different files have no order.  A line that `is_reaction` then follows all positions of
+    that time, and any other line precedes only the last of them.
+
+    >>> plans = [LogPosition(5.0, 1, 10), LogPosition(5.0, 1, 20)]
+    >>> [count_earlier(plans, LogPosition(5.0, source, 15), is_reaction=True) for source in (1, 2)]
+    [1, 2]
+    """
+    first = bisect_left(positions, line.ts, key=lambda position: position.ts)
+    stop = bisect_right(positions, line.ts, key=lambda position: position.ts)
+    if first < stop and positions[first].source == line.source:
+        return bisect_left(positions, line, first, stop)
+    return stop if is_reaction else max(first, stop - 1)
 
 
 def parse_move(row: Row) -> Move:
