@@ -10,9 +10,9 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import LEAD_UP_S
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.wording.decisions import describe_decision
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.narrative.clauses.decisions import describe_decision
 from pcmklog.report.narrative.entries import spell_prose, word_entry
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.fencing.requests import read_fencings
