@@ -1,12 +1,10 @@
-"""The entries about the cluster software: its starts and stops, and the ends and respawns of its daemons."""
+"""The entries about the cluster software: its starts, stops and pauses.  `daemons.py` adds its daemons' faults."""
 
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 
-from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
-from pcmklog.model import Event
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign, read_runs
@@ -15,6 +13,7 @@ from pcmklog.state.sequences.processes import SILENT_ATTEMPTS, list_leading_runs
 from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, FailedStart, FailureKind
 from pcmklog.store import Row, Store, once
 from pcmklog.timeline.commands import follows_command
+from pcmklog.timeline.daemons import list_daemon_entries
 from pcmklog.timeline.entry import Details, Entry, Proof
 from pcmklog.timeline.quotes import cite_reason
 
@@ -22,13 +21,7 @@ SLACK_S = 1.0  # for timestamps of whole seconds
 BOOT_TO_START_S = 300.0
 SAME_FAILURE_S = 10.0
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
-NUMBER = compile_lazily(r"\d+")
 PLUGIN = "Pacemaker's plugin"
-ENDS_BY_SIGN: dict[str | None, str] = {
-    EndSign.ABORT: "daemon-failed",
-    EndSign.FATAL_FAILURE: "daemon-failed",
-    EndSign.CLIENTS: "daemon-vanished",
-}
 PLUGIN_LINES = {"plugin.stopping": ("software-stopping", PACEMAKER), "plugin.refused": ("stop-refused", COROSYNC)}
 RETRIES = {
     FailureKind.CIB_UNREACHABLE: "controller.cib_failed",
@@ -48,8 +41,7 @@ def list_software_entries(store: Store) -> Iterator[Entry]:
     yield from failures
     yield from _list_starts(store, leading_runs, failed)
     yield from _list_stops(store, leading_runs, failed)
-    yield from _list_reports_of_parents(store)  # a failed fork precedes the end that the same line shows
-    yield from _list_ends(store, {entry.proofs[0] for entry in failures})
+    yield from list_daemon_entries(store, {entry.proofs[0] for entry in failures})
     yield from _list_reports_of_plugin(store)
     yield from _list_plugin_failures(store)
     for pause in find_pauses(store):
@@ -222,41 +214,6 @@ def _has_given_up(node: str, ended: float, failed: TimeIndex) -> bool:
     return any(entry.kind == "start-failed" and entry.details.program == COROSYNC for entry in recent)
 
 
-def _list_ends(store: Store, cited: set[Proof]) -> Iterator[Entry]:
-    """Yield the ends of daemons that were not asked to stop, unless the entry of a failed start shows them."""
-    runs = [run for run in read_runs(store) if run.how in ("killed", "exited") and run.ended_event not in cited]
-    events = store.known({event for run in runs for event in _list_own_events(run)})
-    for run in runs:
-        if run.ended is None or run.ended_event is None:
-            continue
-        kind = ENDS_BY_SIGN.get(run.end_sign, f"daemon-{run.how}")
-        proofs: tuple[Proof, ...] = (run.ended_event,)
-        details = Details(program=run.daemon, pid=run.pid)
-        if run.end_sign == EndSign.COMPLAINT:
-            details = details._replace(reason=events[run.ended_event].text.rstrip("!. "))
-        elif run.end_sign == EndSign.CLIENTS and run.last_event is not None:
-            proofs += (run.last_event,)
-        elif run.end_sign not in ENDS_BY_SIGN:
-            details = details._replace(status=run.status, signal=run.signal)
-        entry = Entry(run.ended, kind, run.node, proofs, details, is_inferred=run.end_sign == EndSign.COMPLAINT)
-        yield _support_pid(entry, [events[event] for event in _list_own_events(run) if event in events])
-
-
-def _list_own_events(run: DaemonRunRow) -> list[int]:
-    return [event for event in (run.ended_event, run.last_event, run.began_event) if event is not None]
-
-
-def _support_pid(entry: Entry, events: Sequence[Event]) -> Entry:
-    """Return the end of a process with the first of its lines that has its PID.  systemd reports an end without it."""
-    pid = entry.details.pid
-    if pid is None:
-        return entry
-    for event in events:
-        if event.pid == pid or str(pid) in NUMBER.findall(event.text):
-            return entry.add_support(event.id)
-    return entry._replace(is_inferred=True)
-
-
 def _list_plugin_failures(store: Store) -> Iterator[Entry]:
     """Yield the starts of Corosync in which it could not load Pacemaker's plugin.  Corosync itself keeps running."""
     for event in store.events("corosync.engine_failed"):
@@ -277,18 +234,3 @@ def _list_reports_of_plugin(store: Store) -> Iterator[Entry]:
             reported.add(key)
             kind, program = PLUGIN_LINES[event.kind]
             yield Entry(event.ts, kind, event.node, (event.id,), Details(program=program))
-
-
-def _list_reports_of_parents(store: Store) -> Iterator[Entry]:
-    kinds = {
-        "child.fork_failed": "fork-failed",
-        "child.respawned": "daemon-respawned",
-        "child.respawn_limit": "respawn-limit-reached",
-        "child.waiting": "shutdown-stalled",
-        "child.forced": "shutdown-stalled",
-        "heartbeat.child_respawned": "daemon-respawned",
-    }
-    for event in store.events(*kinds):
-        program = event.daemon if event.kind == "child.fork_failed" else event.fields.get("child", "")
-        if event.ts is not None and program:
-            yield Entry(event.ts, kinds[event.kind], event.node, (event.id,), Details(program=program))

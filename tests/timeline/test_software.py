@@ -94,6 +94,29 @@ def test_an_end_that_only_the_clients_show_is_not_called_a_kill(tmp_path):
     ]
 
 
+def test_the_kernel_and_the_parent_report_one_end_and_the_kernel_alone_shows_another(tmp_path):
+    segfault = (
+        "kernel: {}: segfault at 0 ip 00007f0000001000 sp 00007ffc00000000 error 4 in libc.so.6[7f0000000000+1000]"
+    )
+    lines = [
+        (100, "n1", segfault.format("pacemaker-attrd[63]")),
+        pacemakerd(100.2, "n1", "pacemaker-attrd[63] terminated with signal 11 (Segmentation fault)"),
+        (200, "n1", segfault.format("sbd[30]")),
+    ]
+    assert list_rows(read_entries(tmp_path, *lines), *ENDS) == [
+        (100, "n1", "pacemaker-attrd (PID 63) was killed by signal 11."),
+        (200, "n1", "sbd (PID 30) was killed by signal 11."),
+    ]
+
+
+def test_a_daemon_hangs_only_from_its_second_missed_check(tmp_path):
+    missed = "pacemaker-attrd[63] is unresponsive to ipc after {} tries"
+    lines = [pacemakerd(at, "n1", missed.format(tries)) for at, tries in ((100, 1), (200, 1), (206, 2), (212, 3))]
+    assert list_rows(read_entries(tmp_path, *lines), "daemon-unresponsive") == [
+        (200, "n1", "pacemaker-attrd (PID 63) did not respond to pacemakerd.")
+    ]
+
+
 def test_a_failed_fork_ends_the_parent(tmp_path):
     line = 100, "n1", "pacemakerd[50]:  error: start_child: Triggered fatal assert at main.c:1417 : child->pid != -1"
     assert list_rows(read_entries(tmp_path, line), "fork-failed", *ENDS) == [

@@ -18,50 +18,51 @@ plugin's `ver: 0` the node continues without that daemon.
 3. [reads] `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
 """
 
-from collections import defaultdict
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
+from pcmklog.common.windows import BURST_GAP_S, SAME_MOMENT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import report_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._endings import list_endings, split_series
-from pcmklog.state.divergence.exits import DaemonExit, read_exit
+from pcmklog.rules.forks._ends import FATAL_STATUS, select_ends, split_series
+from pcmklog.state.divergence.exits import DaemonExit
+from pcmklog.state.nodes.daemon_ends import DaemonEnd
 from pcmklog.store import Store
+from pcmklog.timeline.daemons import EXIT_CHDIR
+from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import clock, times, version_key
 
-EPISODE = 120.0
-OF_SHELL, OF_SYSTEMD = (126, 127), (200, 203)
+FAILED_EXEC_GAP_S = 120.0  # between two attempts of one series
+NOT_EXECUTABLE, NOT_FOUND = 126, 127  # the exit statuses of a shell
 VARIANTS = {
-    "missing": ("No such file", -1),
-    "status-127": ("(status 127)", 127),
-    "not-executable": ("Permission denied", 126),
-    "limited": ("Resource temporarily unavailable", -1),
+    "missing": ("No such file", None),
+    "status-127": ("(status 127)", NOT_FOUND),
+    "not-executable": ("Permission denied", NOT_EXECUTABLE),
+    "limited": ("Resource temporarily unavailable", None),
 }
-SAID = """
+MESSAGE_OF_PROCESS = """
 select 1 from event
-where node = ? and pid = ? and ts between ?::double - 60 and ?::double + 1 and daemon not in ('pacemakerd', 'corosync')
+where node = ? and pid = ? and ts between ?::double and ?::double and daemon not in ('pacemakerd', 'corosync')
 limit 1
 """
-FORKED = """
-select id, node, ts, fields->>'pid' as pid, if(kind = 'child.respawn_inhibited', fields->>'child', null) as child
-from event where kind in ('child.forked', 'child.respawn_inhibited')
-"""
-_forked = index_by_time(FORKED)
+_index_forks = index_by_time("select id, node, ts, fields->>'pid' as pid from event where kind = 'child.forked'")
 
 
 class ExecFailure(NamedTuple):
-    """A program that could not be executed, with the reason, time and evidence."""
+    """A program that could not be executed, with the reason and the evidence."""
 
-    what: str
-    why: str
     ts: float
-    proofs: tuple[int, ...]
-    status: int | None = None
+    entry: Entry
+    program: str
+    reason: str
+    proofs: tuple[Proof, ...]
+    status: int | None
 
 
 @rule(
@@ -72,81 +73,74 @@ class ExecFailure(NamedTuple):
 )
 def exec_failed(store: Store) -> Iterator[Finding]:
     """Report daemons that could not be executed, in one finding for each daemon and episode."""
-    kept: dict[tuple[str, str], list[tuple[float, ExecFailure]]] = defaultdict(list)
-    for node, failure in (*_said(store), *_silent(store)):
-        kept[node, failure.what].append((failure.ts, failure))
-    for (node, what), failures in kept.items():
-        failures.sort(key=lambda pair: pair[0])
-        for group in split_series(store, failures, EPISODE):
-            first, last = group[0], group[-1]
-            often = f" ({times(len(group))}, the last at {clock(last.ts)})" if len(group) > 1 else ""
-            yield Finding(
-                node,
-                f"{what} could not be executed on {node} at {clock(first.ts)}: {first.why}{often}.",
-                at=first.ts,
-                until=last.ts if last.ts != first.ts else None,
-                evidence=tuple(dict.fromkeys(proof for failure in group[:MAX_REPEATS] for proof in failure.proofs)),
-                daemon=what if daemons.get_role(what) else "",
-                variant=_choose_variant(first),
-                extra={"program": what, "why": first.why},
-                advice=get_advice("FRK202", "missing-glue")
-                if _choose_variant(first) in ("missing", "status-127") and _is_of_glue(store, node, what)
-                else "",
-            )
+    failures = (*_list_reported(store), *_list_by_status(store))
+    for series in split_series(
+        store, failures, FAILED_EXEC_GAP_S, lambda failure: (failure.entry.node, failure.program)
+    ):
+        first, last = series[0], series[-1]
+        node, program, variant = first.entry.node, first.program, _choose_variant(first)
+        often = f" ({times(len(series))}, the last at {clock(last.ts)})" if len(series) > 1 else ""
+        title = f"{program} could not be executed on {node} at {clock(first.ts)}: {first.reason}{often}."
+        lacks_glue = variant in ("missing", "status-127") and _is_of_glue(store, node, program)
+        yield replace(
+            report_entry(first.entry, title),
+            until=last.ts if last.ts != first.ts else None,
+            evidence=tuple(dict.fromkeys(proof for failure in series[:MAX_REPEATS] for proof in failure.proofs)),
+            daemon=program if daemons.get_role(program) else "",
+            pid=None,
+            variant=variant,
+            extra={"program": program, "why": first.reason},
+            advice=get_advice("FRK202", "missing-glue") if lacks_glue else "",
+        )
 
 
-def _is_of_glue(store: Store, node: str, program: str) -> bool:
+def _is_of_glue(store: Store, node: str | None, program: str) -> bool:
     release = next((version_key(row.pacemaker) for row in store.table("node") if row.name == node), ())
     return program == "lrmd" and bool(release) and release < (1, 1, 8)
 
 
 def _choose_variant(failure: ExecFailure) -> str:
-    """Return what is wrong with a program of Pacemaker; the package of any other is not known."""
-    if failure.status == OF_SYSTEMD[0]:
+    """Return what is wrong with a program of Pacemaker.  The package of any other program is not known."""
+    if failure.status == EXIT_CHDIR:
         return "no-directory"
-    if daemons.get_role(failure.what) not in ("mcp", *daemons.PACEMAKER_CHILDREN):
+    if daemons.get_role(failure.program) not in ("mcp", *daemons.PACEMAKER_CHILDREN):
         return ""
-    fitting = (name for name, (error, status) in VARIANTS.items() if error in failure.why or status == failure.status)
-    return next(fitting, "")
+    for variant, (error, status) in VARIANTS.items():
+        if error in failure.reason or (status is not None and status == failure.status):
+            return variant
+    return ""
 
 
 def _describe_status(end: DaemonExit) -> str:
     return f"{code.meaning} (status {end.status})" if (code := end.decode()) else ""
 
 
-def _said(store: Store) -> Iterator[tuple[str, ExecFailure]]:
-    for event in store.events("child.exec_failed", "unit.main_exited"):
-        if event.node is None or event.ts is None:
+def _list_reported(store: Store) -> Iterator[ExecFailure]:
+    for entry in select_entries(store, "exec-failed"):
+        program, status = entry.details.program, entry.details.status
+        reason = entry.details.reason or "no reason logged"
+        if status is not None:  # Only systemd's report has a status.
+            reason = _describe_status(DaemonExit(program, None, entry.ts, unit=program, status=status))
+        yield ExecFailure(entry.ts, entry, program, reason, entry.proofs, status)
+
+
+def _list_by_status(store: Store) -> Iterator[ExecFailure]:
+    """Yield the failures that only the exit status shows."""
+    for end, entry in select_ends(store).items():
+        if end.is_in_stop:
             continue
-        fields = event.fields
-        if event.kind == "child.exec_failed":
-            why = fields.get("reason") or "no reason logged"
-            what = fields.get("path") or fields.get("child", "")
-            yield event.node, ExecFailure(what.rsplit("/", 1)[-1], why, event.ts, (event.id,))
-        elif (end := read_exit(event)) and end.status in OF_SYSTEMD:
-            yield event.node, ExecFailure(end.daemon, _describe_status(end), event.ts, (event.id,), end.status)
+        if end.status in (NOT_EXECUTABLE, NOT_FOUND):
+            reason = _describe_status(DaemonExit(end.daemon, end.pid, end.ts, status=end.status))
+        elif end.status == FATAL_STATUS and _is_silent_child_of_corosync(store, end):
+            reason = "it exited with status 100 and logged no reason"
+        else:
+            continue
+        near = _index_forks(store).between([end.node], end.ts - BURST_GAP_S, end.ts + SAME_MOMENT_S)
+        forks = [fork.id for fork in near if fork.pid == str(end.pid)]
+        yield ExecFailure(end.ts, entry, end.daemon, reason, (*end.events, *forks), end.status)
 
 
-def _silent(store: Store) -> Iterator[tuple[str, ExecFailure]]:
-    """Children of which only the status tells."""
-    for end in list_endings(store).ends:
-        why = (
-            _describe_status(DaemonExit(end.daemon, end.pid, end.ts, "", end.status)) if end.status in OF_SHELL else ""
-        )
-        if (
-            not why
-            and end.status == 100
-            and _by_corosync(store, end)
-            and not store.one(SAID, end.node, end.pid, end.ts, end.ts)
-        ):
-            why = "it exited with status 100 and logged no reason"
-        if why and not end.ordered:
-            forks = _forked(store).between([end.node], end.ts - 60, end.ts + 2)
-            ours = (row.id for row in forks if row.pid == str(end.pid) or row.child == end.daemon)
-            yield end.node, ExecFailure(end.daemon, why, end.ts, (*end.events, *sorted(ours, reverse=True)), end.status)
-
-
-def _by_corosync(store: Store, end: Ending) -> bool:
-    """Whether Corosync was its parent."""
-    teller = store.event(end.events[0])
-    return end.pid is not None and daemons.get_role(teller.daemon) == "messaging"
+def _is_silent_child_of_corosync(store: Store, end: DaemonEnd) -> bool:
+    if end.pid is None or daemons.get_role(store.event(end.events[0]).daemon) != "messaging":
+        return False
+    return not store.one(MESSAGE_OF_PROCESS, end.node, end.pid, end.ts - BURST_GAP_S, end.ts + SAME_MOMENT_S)

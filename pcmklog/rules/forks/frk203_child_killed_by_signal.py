@@ -26,25 +26,32 @@ restarted within a second.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.database.rows import group_rows
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.model import Finding
 from pcmklog.parsers.result_codes import find_code
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.rules.forks._ends import report_ends, select_single_ends, split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.rules.forks._loops import GAP, find_loops, list_loop_endings
-from pcmklog.state.disruptions import find_disruptions
+from pcmklog.state.nodes.daemon_ends import DaemonEnd, is_in_shutdown
+from pcmklog.state.nodes.run_index import find_next_run
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
-LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
-supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""
-DUMP_S = 30.0  # between a crash and the time of its core dump
-CRASHES = (4, 6, 7, 8, 11)
-KILLS = (9, 15)  # another process sends these
+WITHOUT_COROSYNC = (
+    "The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without supervision. "
+    "The other nodes fence it, or start the same resources a second time if fencing is not available."
+)
+CORE_DUMP_S = 30.0  # between a crash and the time of its core dump
+CRASHES = (4, 6, 7, 8, 11)  # SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV
+KILLS = (9, 15)  # SIGKILL and SIGTERM, which another process sends
+OOM_KILL = "kernel.oom_killed"
+WITNESSES = {
+    OOM_KILL: " by the OOM killer",
+    "child.terminated": ", according to pacemakerd",
+    "unit.main_exited": ", according to systemd",
+}
 
 
 @rule(
@@ -61,85 +68,86 @@ KILLS = (9, 15)  # another process sends these
     ),
 )
 def child_killed_by_signal(store: Store) -> Iterator[Finding]:
-    """Report each daemon that a signal killed; like repeats without a recovery between are one finding."""
-    told = list_loop_endings(find_loops(store))
-    endings = list_endings(store)
-    killed = (end for end in endings.ends if end.died and not end.ordered and not end.hung)
-    new = (end for end in killed if id(end) not in told)
-    for ends in group_rows(new, "node", "daemon", "signal", "teller").values():
-        for series in group_episodes(((end.ts, end) for end in ends), GAP):
-            for group in find_disruptions(store).split_repeats(series, lambda end: end.ts):
-                finding = _name_core(store, _finding(group), group[-1])
-                # The controller was ending anyway. Whatever its crash left behind has a finding of its own.
-                is_in_shutdown = group[0].role == "controller" and endings.stopping(group[0].node, group[0].ts)
-                yield replace(finding, severity="warning") if is_in_shutdown else finding
+    """Report each daemon that a signal killed.  Equal repeats without a recovery between them are one finding."""
+    killed = (end for end in select_single_ends(store) if end.is_kill and not end.was_unresponsive)
+    for series in split_series(store, killed, BURST_GAP_S, _identify_repeat, healthy_s=0.0):
+        yield _name_core(store, _report(store, series), series[-1])
 
 
-def _name_core(store: Store, finding: Finding, end: Ending) -> Finding:
-    """Return a crash with the advice to report the core dump that its node wrote then, if the bundle has that."""
-    if end.signal not in CRASHES or end.daemon == "pacemakerd":
-        return finding
-    cores = (row for row in store.sources if (row.node, row.format) == (end.node, "core dump") and row.mtime)
-    path = next((row.path for row in cores if abs(row.mtime - end.ts) <= DUMP_S), None)
-    if not path:
-        return finding
-    return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={**finding.extra, "core": path})
+def _identify_repeat(end: DaemonEnd) -> tuple[str, str, int | None, str]:
+    return end.node, end.daemon, end.signal, _get_witness(end)
 
 
-def _finding(group: Sequence[Ending]) -> Finding:
-    end = group[0]
-    again = f" ({times(len(group))}, pids {listing(str(e.pid) for e in group)})" if len(group) > 1 else ""
-    ending = f"{_cause(end)} at {clock(end.ts)}{again}{_teller(end)}"
-    return Finding(
-        end.node,
-        f"{end.daemon if again else end.name} on {end.node} {ending}.",
-        at=end.ts,
-        until=group[-1].ts if again else None,
-        evidence=tuple(dict.fromkeys(event for each in group for event in each.events)),
-        explanation=" ".join(LEFT.split()) if end.role == "messaging" else "",
-        advice=_advice(end),
-        daemon=end.daemon,
-        pid=end.pid,
-        other_pids=tuple(each.pid for each in group[1:] if each.pid is not None),
+def _get_witness(end: DaemonEnd) -> str:
+    """Return the kind of the message that reported the end first, unless the OOM killer's message explains it."""
+    return OOM_KILL if OOM_KILL in end.reporters else next(iter(end.reporters), "")
+
+
+def _report(store: Store, series: Sequence[DaemonEnd]) -> Finding:
+    end = series[0]
+    again = f" ({times(len(series))}, pids {listing(str(each.pid) for each in series)})" if len(series) > 1 else ""
+    ending = f"{_word_signal(end)} at {clock(end.ts)}{again}{_word_witness(end)}"
+    # The controller was ending anyway.  Whatever its crash left behind has a finding of its own.
+    is_minor = end.role == "controller" and is_in_shutdown(store, end)
+    finding = report_ends(store, series, f"{end.daemon if again else end.name} on {end.node} {ending}.")
+    return replace(
+        finding,
+        evidence=(*finding.evidence, *_cite_next_start(store, end)),
+        severity="warning" if is_minor else None,
+        explanation=WITHOUT_COROSYNC if end.role == "messaging" else "",
+        advice=_advise(end),
         variant=_choose_variant(end),
         extra={"ending": ending},
     )
 
 
-def _choose_variant(end: Ending) -> str:
-    if end.teller == "kernel.oom_killed":
+def _cite_next_start(store: Store, end: DaemonEnd) -> list[int]:
+    """Return the daemon's next start, which confirms an end that nobody reported."""
+    successor = None if end.reporters else find_next_run(store, end.node, end.role, end.ts)
+    return [successor.began_event] if successor and successor.began_event is not None else []
+
+
+def _name_core(store: Store, finding: Finding, end: DaemonEnd) -> Finding:
+    """Return a crash with the advice to report the core dump that its node wrote then, if the bundle has that."""
+    if end.signal not in CRASHES or end.daemon == "pacemakerd":
+        return finding
+    cores = (row for row in store.sources if (row.node, row.format) == (end.node, "core dump") and row.mtime)
+    path = next((row.path for row in cores if abs(row.mtime - end.ts) <= CORE_DUMP_S), None)
+    if not path:
+        return finding
+    return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={**finding.extra, "core": path})
+
+
+def _choose_variant(end: DaemonEnd) -> str:
+    if OOM_KILL in end.reporters:
         return "oom-killed"
     if end.signal is None:
         return ""
     return "crashed" if end.signal in CRASHES else "killed" if end.signal in KILLS else "other-signal"
 
 
-def _advice(end: Ending) -> str:
-    """What to do where the page would speak of too much."""
-    if end.teller == "life" and end.signal is None:
+def _advise(end: DaemonEnd) -> str:
+    """Return only the steps for this signal, because the rule's page covers all signals."""
+    if end.signal is None and not end.reporters:
         return get_advice("FRK203", "silent")
     if end.signal in KILLS:
         return get_advice("FRK203", "find-sender")
     return get_advice("FRK203", "save-core") if end.signal in CRASHES and end.daemon != "pacemakerd" else ""
 
 
-def _cause(end: Ending) -> str:
+def _word_signal(end: DaemonEnd) -> str:
     if end.signal is None:
         return "terminated unexpectedly"
-    code = find_code("signal", end.signal or 0)
-    named = f" ({code.name})" if code else ""
-    return f"was killed by signal {end.signal}{named}"
+    code = find_code("signal", end.signal)
+    return f"was killed by signal {end.signal}{f' ({code.name})' if code else ''}"
 
 
-def _teller(end: Ending) -> str:
-    if end.why:
-        return f" after the assertion `{end.why}` failed"
-    return {
-        "life": " without logging an error or a shutdown" if end.signal is None else "",
-        "kernel.oom_killed": " by the OOM killer",
-        "child.terminated": ", according to pacemakerd",
-        "unit.main_exited": ", according to systemd",
-    }.get(end.teller, "")
+def _word_witness(end: DaemonEnd) -> str:
+    if end.assertion and (condition := end.assertion.fields.get("condition")):
+        return f" after the assertion `{condition}` failed"
+    if end.signal is None and not end.reporters:
+        return " without logging an error or a shutdown"
+    return WITNESSES.get(_get_witness(end), "")
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -22,99 +22,27 @@ start resources that are still running here.
 4. [reads] The text in brackets that 1.1.24 logs (`Operation not permitted`) is only the errno name of the exit status.
 """
 
-from collections import defaultdict
-from collections.abc import Iterator
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
-from pcmklog.database.near import index_by_time
-from pcmklog.model import Finding
-from pcmklog.parsers import daemons
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows, make_row
+from pcmklog.model import Event, Finding
+from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_role
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.events import name_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import Endings
-from pcmklog.rules.forks._endings import list_endings
+from pcmklog.rules.forks._ends import FATAL_STATUS, report_ends, select_ends, select_single_ends
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.rules.forks._loops import find_loops, list_loop_endings
-from pcmklog.state.nodes.run_index import find_pid_reuse
+from pcmklog.state.nodes.daemon_ends import DaemonEnd
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.state.sequences.units import find_unit_failures
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
-TOGETHER = 4.0  # seconds
-CAUSE = 4.0  # seconds between a death and those that follow it
-WORDS = Query(
-    requires="pacemaker.messaging_lost | ipc.cib_lost | daemon.exiting",
-    sql="""
-select id, node, ts, daemon, role, pid, fields->>'status' as status from event
-where ts is not null and node is not null and list_contains(?, role) and (
-    kind in ('pacemaker.messaging_lost', 'ipc.cib_lost')
-    or (kind = 'daemon.exiting' and coalesce(fields->>'status', '0') not in ('0', '100'))
-  )
-order by ts, id
-""",
-)
-# a child that ends on a SIGTERM and is started again: not its parent wanted it to end
-ASKED = Query(
-    requires="pacemakerd.signalled",
-    sql="""
-select s.id, s.node, s.pid, s.ts from event s
-where s.kind = 'pacemakerd.signalled' and list_contains(?, s.role) and s.pid is not null
-  and (s.fields->>'name' = 'Terminated' or s.fields->>'signal' = '15')
-  and exists (
-    select 1 from event r
-    where r.node = s.node and r.kind in ('child.respawned', 'child.forked') and r.fields->>'child' = s.daemon
-      and r.ts between s.ts and s.ts + 15
-  )
-  and not exists (
-    select 1 from event t where t.node = s.node and t.kind = 'child.stopping' and t.fields->>'child' = s.daemon
-      and t.ts between s.ts - 5 and s.ts + 1
-  )
-order by s.ts, s.id
-""",
-)
-PARENTLESS = """
-select id, node, ended as ts from life
-where role in ('messaging', 'mcp') and how in ('killed', 'lost', 'exited', 'failed')
-"""
-_parentless = index_by_time(PARENTLESS)
-LOST = Query(
-    requires="pacemaker.messaging_lost | pacemakerd.lost_messaging",
-    sql="""
-select id, node, ts from event where kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
-""",
-)
-_lost = index_by_time(LOST)
-UNSEEN = Query(
-    requires=["life:lost", "life:adopted"],
-    sql="""
-select c.node, c.daemon, c.pid, c.ended, n.began as ts, n.began_event, c.last_event, (
-    select list(a.adopted_event order by a.adopted_event) from life a
-    where a.node = c.node and a.adopted_event is not null and a.parent = p.id
-  ) as adopted
-from life p
-join life n on n.parent = p.id and n.began between p.began and p.began + 10
-join life c on c.node = p.node and c.role = n.role and c.id <> n.id and c.how = 'lost' and c.began < p.began
-where p.role = 'mcp'
-  and exists (select 1 from life a where a.parent = p.id and a.adopted_event is not null)
-  and not exists (
-    select 1 from life x where x.node = c.node and x.role = c.role and x.began > c.began and x.began < n.began)
-  and not exists (select 1 from boot b where b.node = c.node and b.ts between c.began and n.began)
-order by n.began, c.id
-""",
-)
-
-
-@dataclass
-class ExitGroup:
-    """The daemons of one node that exited at about the same time."""
-
-    node: str
-    first: float
-    last: float
-    names: list[str] = field(default_factory=list)
-    proofs: list[int] = field(default_factory=list)
-    processes: list[tuple[str, int | None]] = field(default_factory=list)  # daemon and pid
+CASCADE_S = 4.0  # in which the other daemons exit after one has died
+LOSSES = ("pacemaker.messaging_lost", "pacemakerd.lost_messaging")
 
 
 @rule(
@@ -132,98 +60,108 @@ class ExitGroup:
     ),
 )
 def child_exited(store: Store) -> Iterator[Finding]:
-    """Report daemons that exited with an error; those that exited together are one finding."""
-    known = list_endings(store)
-    groups = _reported(store, known)
-    _own_words(store, known, groups)
-    for group in sorted((group for found in groups.values() for group in found), key=lambda group: group.first):
-        variant, because, killed = _because(known, store, group)
-        (daemon, pid), *others = group.processes
-        yield Finding(
-            group.node,
-            f"{listing(group.names)} on {group.node} exited at {clock(group.first)}{because}.",
-            at=group.first,
-            until=group.last if group.last > group.first else None,
-            evidence=tuple(dict.fromkeys(group.proofs))[:MAX_COURSE_LINES],
-            daemon=daemon,
-            pid=pid,
-            other_pids=tuple(filter(None, (*(other for _, other in others), killed))),
-            variant=variant,
-        )
-    yield from _unseen(store)
+    """Report daemons that exited with an error.  Those that exited together are one finding."""
+    ends = select_single_ends(store)
+    for exits in group_rows(filter(_is_error_exit, ends), "node").values():
+        for cascade in _split_cascades(exits):
+            if any(end.reporters for end in cascade) or _has_lost_parent(store, cascade):
+                yield _report(store, cascade)
+    for end in (end for end in ends if end.is_unwatched):
+        title = f"{end.name} on {end.node} exited before {clock(end.ts)} while pacemakerd was not running."
+        yield replace(report_ends(store, [end], title), variant="without-parent")
+    yield from _report_units(store)
+
+
+def _is_error_exit(end: DaemonEnd) -> bool:
+    if end.is_kill or end.is_unwatched or end.role in (MCP, MESSAGING):
+        return False
+    if end.status == 0:
+        return end.sigterm is not None
+    return end.status != FATAL_STATUS and not end.is_fatal
+
+
+def _split_cascades(exits: Sequence[DaemonEnd]) -> list[list[DaemonEnd]]:
+    cascades: list[list[DaemonEnd]] = []
+    for end in exits:
+        if not cascades or end.ts - cascades[-1][0].ts > CASCADE_S:
+            cascades.append([])
+        cascades[-1].append(end)
+    return cascades
+
+
+def _has_lost_parent(store: Store, cascade: Sequence[DaemonEnd]) -> bool:
+    """Return whether no parent was left to report exits.  Otherwise the daemons' own complaints do not prove them."""
+    if not _list_complaints(store, cascade):  # The daemons only failed to start.
+        return False
+    return _index_parent_ends(store).has(cascade[0].node, cascade[0].ts - CASCADE_S, cascade[-1].ts + CASCADE_S)
+
+
+@once
+def _index_parent_ends(store: Store) -> TimeIndex:
+    parents = (run for run in read_runs(store) if run.role in (MCP, MESSAGING))
+    ended = (run for run in parents if run.how in ("killed", "lost", "exited", "failed"))
+    return TimeIndex(make_row(id=run.id, node=run.node, ts=run.ended) for run in ended)
+
+
+def _report(store: Store, cascade: Sequence[DaemonEnd]) -> Finding:
+    node, first = cascade[0].node, cascade[0].ts
+    kill = _index_kills(store).first(node, first - CASCADE_S, first + CASCADE_S)
+    complaints = _list_complaints(store, cascade)
+    variant, because = "", ""
+    if kill is not None:
+        variant = "lost-corosync" if kill.end.daemon == "corosync" else "lost-daemon"
+        because = f" after {kill.end.name} was killed or crashed"
+    elif any(event.kind in LOSSES for event in complaints):
+        variant, because = "lost-corosync", " after losing Corosync"
+    # The exits that a parent has reported are certain, so they are listed first.
+    names = listing(map(_word_exit, sorted(cascade, key=lambda end: not end.reporters)))
+    finding = report_ends(store, cascade, f"{names} on {node} exited at {clock(first)}{because}.")
+    signals = (end.sigterm.id for end in cascade if end.sigterm)
+    evidence = dict.fromkeys(
+        (*signals, *finding.evidence, *(event.id for event in complaints if event.daemon != "pacemakerd"))
+    )
+    return replace(
+        finding,
+        evidence=tuple(evidence)[:MAX_COURSE_LINES],
+        other_pids=(*finding.other_pids, kill.end.pid) if kill and kill.end.pid else finding.other_pids,
+        variant=variant,
+    )
+
+
+def _word_exit(end: DaemonEnd) -> str:
+    if end.status is None:
+        return end.name
+    return f"{end.name} ({f'status {end.status}' if end.status else 'on SIGTERM'})"
+
+
+@once
+def _index_kills(store: Store) -> TimeIndex:
+    kills = (end for end in select_ends(store) if end.is_kill and not end.is_in_stop)
+    return TimeIndex(make_row(id=end.events[0], node=end.node, ts=end.ts, end=end) for end in kills)
+
+
+def _list_complaints(store: Store, ends: Sequence[DaemonEnd]) -> list[Event]:
+    """Return the messages with which Pacemaker's daemons announced their exits around these ends."""
+    return _index_complaints(store).between([ends[0].node], ends[0].ts - CASCADE_S, ends[-1].ts + CASCADE_S)
+
+
+@once
+def _index_complaints(store: Store) -> TimeIndex:
+    exits = (event for event in store.events("daemon.exiting") if event.fields.get("status", "0") not in ("0", "100"))
+    complaints = (*store.events(*LOSSES, "ipc.cib_lost"), *exits)
+    return TimeIndex(event for event in complaints if get_role(event.daemon) in (MCP, *PACEMAKER_CHILDREN))
+
+
+def _report_units(store: Store) -> Iterator[Finding]:
+    """Yield the failures of running units that only systemd reports.  One without a time has no entry."""
+    entries = {entry.proofs[0]: name_entry(entry) for entry in select_entries(store, "unit-failed")}
     for failure in find_unit_failures(store):
         if not failure.starting:
+            evidence = tuple(event.id for event in failure.events)
             yield Finding(
-                failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
-                confidence=0.6, daemon=failure.daemon, variant="unit-failed",
+                failure.node, failure.describe(), at=failure.at, evidence=evidence, confidence=0.6,
+                daemon=failure.daemon, variant="unit-failed", entry=entries.get(evidence[0]),
             )  # fmt: skip
-
-
-def _reported(store: Store, known: Endings) -> dict[str, list[ExitGroup]]:
-    """Groups of what the parents report."""
-    told = list_loop_endings(find_loops(store))
-    signals = store.rows(ASKED, list(daemons.PACEMAKER_CHILDREN))
-    asked = {(row.node, row.pid, find_pid_reuse(store, row.node, row.pid, row.ts)): row for row in signals}
-    groups: dict[str, list[ExitGroup]] = defaultdict(list)
-    for end in known.ends:
-        process = end.node, end.pid, find_pid_reuse(store, end.node, end.pid, end.ts)
-        sign = asked.get(process) if end.status == 0 and not end.ordered else None
-        if sign is None and (end.ordered or end.status in (None, 0, 100) or id(end) in told):
-            continue
-        found = groups[end.node]
-        if not found or end.ts - found[-1].first > TOGETHER:
-            found.append(ExitGroup(end.node, end.ts, end.ts))
-        found[-1].last = end.ts
-        found[-1].processes.append((end.daemon, end.pid))
-        found[-1].names.append(f"{end.name} ({f'status {end.status}' if sign is None else 'on SIGTERM'})")
-        found[-1].proofs.extend((*((sign.id,) if sign is not None else ()), *end.events))
-    return groups
-
-
-def _own_words(store: Store, known: Endings, groups: dict[str, list[ExitGroup]]) -> None:
-    """Adds what the daemons say themselves: as further proof, or as a group when no parent was left to report."""
-    heard: dict[str, list[list[Row]]] = defaultdict(list)
-    for row in store.rows(WORDS, list(daemons.PACEMAKER_CHILDREN)):
-        group = next((g for g in groups.get(row.node, []) if g.first - CAUSE <= row.ts <= g.last + CAUSE), None)
-        if group is not None:
-            group.proofs.append(row.id)
-        elif not known.stopping(row.node, row.ts):
-            found = heard[row.node]
-            if not found or row.ts - found[-1][0].ts > TOGETHER:
-                found.append([])
-            found[-1].append(row)
-    for node, found in heard.items():
-        for rows in found:
-            if _parentless(store).between([node], rows[0].ts - CAUSE, rows[-1].ts + CAUSE):
-                names = dict.fromkeys(row.daemon if row.pid is None else f"{row.daemon}[{row.pid}]" for row in rows)
-                proofs = [row.id for row in rows]
-                processes = [*dict.fromkeys((row.daemon, row.pid) for row in rows)]
-                groups[node].append(ExitGroup(node, rows[0].ts, rows[-1].ts, list(names), proofs, processes))
-
-
-def _because(known: Endings, store: Store, group: ExitGroup) -> tuple[str, str, int | None]:
-    """Return the variant, the same in words, and the pid of a daemon whose death came first."""
-    for end in known.between(group.first - CAUSE, group.first + CAUSE):
-        if end.node == group.node and end.died and not end.ordered:
-            variant = "lost-corosync" if end.daemon == "corosync" else "lost-daemon"
-            return variant, f" after {end.name} was killed or crashed", end.pid
-    lost = _lost(store).between([group.node], group.first - 4, group.last + 1)
-    return ("lost-corosync", " after losing Corosync", None) if lost else ("", "", None)
-
-
-def _unseen(store: Store) -> Iterator[Finding]:
-    """Children that ended while no pacemakerd lived: the new one adopts the others and has to fork these."""
-    for row in store.rows(UNSEEN):
-        name = row.daemon if row.pid is None else f"{row.daemon}[{row.pid}]"
-        yield Finding(
-            row.node,
-            f"{name} on {row.node} exited before {clock(row.ts)} while pacemakerd was not running.",
-            at=row.ts,
-            evidence=(row.began_event, *(row.adopted or [])),
-            daemon=row.daemon,
-            pid=row.pid,
-            variant="without-parent",
-        )
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

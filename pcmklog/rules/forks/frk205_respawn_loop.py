@@ -22,15 +22,19 @@ remains a member and may hold resources.
 """
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from math import ceil
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import name_entry
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._loops import RespawnLoop, find_loops
+from pcmklog.rules.forks._ends import RespawnLoop, find_loops
+from pcmklog.state.nodes.daemon_ends import SIGKILL, DaemonEnd
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
+
+MAX_LIMITS, EDGE_SAMPLES, MIDDLE_SAMPLES = 3, 4, 8  # in the evidence
 
 
 @rule(
@@ -49,42 +53,44 @@ from pcmklog.words import clock, duration, times
 def respawn_loop(store: Store) -> Iterator[Finding]:
     """Report daemons that failed and were restarted repeatedly, in one finding for each loop."""
     for loop in find_loops(store):
-        ends = [event for end in _sample(loop.ends) for event in end.events]
-        lines = (*loop.limit[:3], *loop.restarts[:MAX_REPEATS])
+        of_ends = [event for end in _sample(loop.ends) for event in end.events]
         yield Finding(
             loop.node,
-            f"{_told(loop)}, starting at {clock(loop.first)}{_limit(loop)}.",
+            f"{_word_loop(loop)}, starting at {clock(loop.first)}{_word_limit(loop)}.",
             at=loop.first,
             until=loop.last,
-            evidence=tuple(dict.fromkeys([*(event.id for event in lines), *ends])),
+            evidence=tuple(dict.fromkeys((*loop.limits[:MAX_LIMITS], *loop.restarts[:MAX_REPEATS], *of_ends))),
             daemon=loop.daemon,
-            extra={"signal": "9"} if {end.signal for end in loop.ends} == {9} else {},
+            extra={"signal": str(SIGKILL)} if _is_always_killed(loop) else {},
+            entry=name_entry(loop.entry) if loop.entry else None,
         )
 
 
-def _sample(ends: list[Ending]) -> list[Ending]:
-    """The first few, the last few, and some between them."""
-    middle = ends[4:-4]
-    return ends if len(ends) <= MAX_REPEATS else [*ends[:4], *middle[:: -(-len(middle) // 8)], *ends[-4:]]
+def _sample(ends: Sequence[DaemonEnd]) -> Sequence[DaemonEnd]:
+    """Return the first and the last few ends, and some between them."""
+    if len(ends) <= MAX_REPEATS:
+        return ends
+    middle = ends[EDGE_SAMPLES:-EDGE_SAMPLES]
+    return [*ends[:EDGE_SAMPLES], *middle[:: ceil(len(middle) / MIDDLE_SAMPLES)], *ends[-EDGE_SAMPLES:]]
 
 
-def _told(loop: RespawnLoop) -> str:
+def _is_always_killed(loop: RespawnLoop) -> bool:
+    return {end.signal for end in loop.ends} == {SIGKILL}
+
+
+def _word_loop(loop: RespawnLoop) -> str:
     spread = f" in {duration(loop.last - loop.first)}"
     if loop.restarts:
         return f"systemd restarted {loop.daemon} on {loop.node} {times(len(loop.restarts))}{spread}"
     if not loop.ends:
         return f"{loop.daemon} on {loop.node} was restarted too often"
-    if {end.signal for end in loop.ends} == {9}:
+    if _is_always_killed(loop):
         return f"{loop.daemon} on {loop.node} was killed with SIGKILL {times(len(loop.ends))}{spread}"
-    return f"{loop.daemon} on {loop.node} failed {times(len(loop.ends))}{spread} ({_how(loop.ends)})"
+    ways = Counter(f"signal {end.signal}" if end.is_kill else f"status {end.status}" for end in loop.ends)
+    return f"{loop.daemon} on {loop.node} failed {times(len(loop.ends))}{spread} ({ways.most_common(1)[0][0]})"
 
 
-def _how(ends: list[Ending]) -> str:
-    kinds = Counter(f"status {end.status}" if not end.died else f"signal {end.signal}" for end in ends)
-    return kinds.most_common(1)[0][0]
-
-
-def _limit(loop: RespawnLoop) -> str:
-    if not loop.limit:
+def _word_limit(loop: RespawnLoop) -> str:
+    if not loop.limits:
         return ""
     return ", and then gave up" if loop.restarts else ", and was then no longer restarted"

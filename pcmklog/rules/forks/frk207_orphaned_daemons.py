@@ -27,20 +27,19 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Event, Finding
+from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import find_daemon_by_process
-from pcmklog.rules.forks._endings import group_episodes
-from pcmklog.state.disruptions import find_disruptions
+from pcmklog.rules.forks._ends import split_series
+from pcmklog.state.nodes.daemon_ends import find_daemon_by_process
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.nodes.upgrades import find_upgrade_restarts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
-EPISODE = 600.0
-HELPER = 10.0  # seconds for which a child may outlive its daemon
+ORPHAN_GAP_S = 600.0  # between two signs of the same orphans
+HELPER_OUTLIVES_S = 10.0  # for which a child may outlive its daemon
 ROLES = (*daemons.PACEMAKER_CHILDREN, "mgmtd")
 FOUND = (
     "unit.process_remains",
@@ -83,6 +82,7 @@ order by e.ts, e.id
 class Orphan(NamedTuple):
     """One daemon without its parent, and the line that shows it."""
 
+    node: str
     name: str
     ts: float
     proofs: tuple[int, ...]
@@ -98,26 +98,21 @@ class Orphan(NamedTuple):
 )
 def orphaned_daemons(store: Store) -> Iterator[Finding]:
     """Report daemons that outlived their parent, in one finding for each node and episode."""
-    kept: dict[str, list[tuple[float, Orphan]]] = defaultdict(list)
-    for node, orphan in (*_found(store), *_heard(store)):
-        kept[node].append((orphan.ts, orphan))
-    for node, orphans in kept.items():
-        orphans.sort(key=lambda pair: (pair[0], pair[1].proofs))
-        split = find_disruptions(store).split_repeats
-        for group in (part for series in group_episodes(orphans, EPISODE) for part in split(series, attrgetter("ts"))):
-            first, last = group[0], group[-1]
-            others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
-            yield Finding(
-                node,
-                f"{listing(_names(group))} on {node} kept running without a parent process at {clock(first.ts)}.",
-                at=first.ts,
-                until=last.ts if last.ts != first.ts else None,
-                evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:MAX_COURSE_LINES],
-                daemon=first.daemon,
-                pid=first.pid,
-                other_pids=tuple(filter(None, others)),
-                variant=_choose_variant(store, node, group),
-            )
+    orphans = sorted((*_found(store), *_heard(store)), key=attrgetter("proofs"))
+    for group in split_series(store, orphans, ORPHAN_GAP_S, attrgetter("node"), healthy_s=0.0):
+        first, last = group[0], group[-1]
+        others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
+        yield Finding(
+            first.node,
+            f"{listing(_names(group))} on {first.node} kept running without a parent process at {clock(first.ts)}.",
+            at=first.ts,
+            until=last.ts if last.ts != first.ts else None,
+            evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:MAX_COURSE_LINES],
+            daemon=first.daemon,
+            pid=first.pid,
+            other_pids=tuple(filter(None, others)),
+            variant=_choose_variant(store, first.node, group),
+        )
 
 
 def _choose_variant(store: Store, node: str, group: Sequence[Orphan]) -> str:
@@ -137,7 +132,7 @@ def _names(group: Sequence[Orphan]) -> list[str]:
     return [name for name in names if "[" in name or not any(other.startswith(f"{name}[") for other in names)]
 
 
-def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
+def _found(store: Store) -> Iterator[Orphan]:
     """What systemd, a new parent or a new daemon found alive."""
     upgraded = {event.id for restart in find_upgrade_restarts(store) for event in restart.adopted}
     for event in store.events(*FOUND):
@@ -147,34 +142,34 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
         name = fields.get("child") or (
             find_daemon_by_process(fields["program"]) if "program" in fields else event.daemon
         )
-        if event.kind.startswith("unit.") and ("pid" not in fields or _is_helper(store, event, name)):
+        if event.kind.startswith("unit.") and (
+            "pid" not in fields or _is_helper(store, event.node, event.ts, name, fields["pid"])
+        ):
             continue
         if event.kind == "child.adopt_failed" and "foreign process" in event.text:
             name = "A process that blocks a daemon's socket" if not fields.get("child") else name
-            yield event.node, Orphan(name, event.ts, (event.id,))
+            yield Orphan(event.node, name, event.ts, (event.id,))
         elif daemons.get_role(name) in ROLES:
             pid = fields.get("pid") or (event.pid if event.text.startswith("Received quit") else None)
-            yield (
-                event.node,
-                Orphan(f"{name}[{pid}]" if pid else name, event.ts, (event.id,), name, int(pid) if pid else None),
-            )
+            process = f"{name}[{pid}]" if pid else name
+            yield Orphan(event.node, process, event.ts, (event.id,), name, int(pid) if pid else None)
 
 
-def _is_helper(store: Store, event: Event, name: str) -> bool:
+def _is_helper(store: Store, node: str, at: float, name: str, pid: str) -> bool:
     """Return whether the process is a child with the name of a daemon that stopped in order, such as its CIB writer."""
-    at, role = event.ts or 0.0, daemons.get_role(name)
-    stopped = _stopped(store).between([event.node or ""], at - HELPER, at + 1)
+    role = daemons.get_role(name)
+    stopped = _stopped(store).between([node], at - HELPER_OUTLIVES_S, at + 1)
     pids = {str(run.pid) for run in stopped if run.role == role and run.pid is not None}
-    return bool(pids) and event.fields["pid"] not in pids
+    return bool(pids) and pid not in pids
 
 
 _stopped = index_by_time("select id, node, ended as ts, role, pid from life where how = 'stopped'")
 
 
-def _heard(store: Store) -> Iterator[tuple[str, Orphan]]:
+def _heard(store: Store) -> Iterator[Orphan]:
     """Children that still log after the death of the parent."""
     seen: dict[tuple[int, str], int] = defaultdict(int)
     for row in store.rows(LATER, list(ROLES)):
         seen[row.death, row.daemon] += 1
         if seen[row.death, row.daemon] <= 3:
-            yield row.node, Orphan(f"{row.daemon}[{row.pid}]", row.ts, (row.id, row.death), row.daemon, row.pid)
+            yield Orphan(row.node, f"{row.daemon}[{row.pid}]", row.ts, (row.id, row.death), row.daemon, row.pid)

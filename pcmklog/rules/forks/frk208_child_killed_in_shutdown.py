@@ -20,21 +20,24 @@ was the CIB manager.
    never the controller, which first has to stop the resources.
 """
 
-from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from operator import attrgetter
 
-from pcmklog.model import Event, Finding
-from pcmklog.parsers import daemons
+from pcmklog.database.near import TimeIndex
+from pcmklog.model import Finding
+from pcmklog.parsers.daemons import PACEMAKER_CHILDREN
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import report_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.forks._ending import Ending, find_daemon_by_process
-from pcmklog.rules.forks._endings import list_endings, split_series
+from pcmklog.rules.forks._ends import report_ends, select_ends, split_series
+from pcmklog.state.nodes.daemon_ends import SIGKILL, DaemonEnd
 from pcmklog.store import Store
+from pcmklog.timeline.entry import Entry
 from pcmklog.words import clock, listing
 
-EPISODE = 600.0
-AFTER = 30.0  # seconds in which the killed child is gone
-SIGKILL = 9
+FORCED_STOP_GAP_S = 600.0  # between two kills of one shutdown, which pacemakerd sends every three minutes
+FORCED_END_S = 30.0  # in which a killed daemon is gone
 
 
 @rule(
@@ -45,74 +48,34 @@ SIGKILL = 9
 )
 def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
     """Report daemons that were killed because they did not stop in time, in one finding for each shutdown."""
-    kept: dict[str, list[tuple[float, Event]]] = defaultdict(list)
-    for event in store.events("child.forced", "unit.killing", "child.stopping"):
-        if event.node is not None and event.ts is not None and _name(event):
-            kept[event.node].append((event.ts, event))
-    for node, events in kept.items():
-        for group in split_series(store, events, EPISODE):
-            forced = [event for event in group if event.kind != "child.stopping"]
-            if not forced:
-                continue
-            first, last = forced[0], forced[-1]
-            names = {_name(event) for event in forced}
-            near = [
-                e
-                for e in group
-                if e.kind == "child.stopping" and _name(e) in names and (e.ts or 0.0) <= (last.ts or 0.0) + AFTER
-            ]
-            yield Finding(
-                node,
-                f"{listing(_name(event) for event in forced)} on {node} did not stop in time "
-                f"and was killed at {clock(first.ts)}.",
-                at=first.ts,
-                until=last.ts if last.ts != first.ts else None,
-                daemon=_name(forced[0]),
-                evidence=(
-                    *(event.id for event in forced[:MAX_REPEATS]),
-                    *(event.id for event in sorted(near, key=lambda e: -e.id)[:MAX_REPEATS]),
-                    *_deaths(store, node, names, first.ts or 0.0),
-                ),
-            )
-    yield from _by_others(store)
+    forcings = {event.id for event in store.events("child.forced")}
+    forced = [entry for entry in select_entries(store, "shutdown-stalled") if entry.proofs[0] in forcings]
+    forced += (entry for end, entry in select_ends(store).items() if "unit.killing" in end.reporters)
+    requests = TimeIndex(store.events("child.stopping") if forced else ())
+    for series in split_series(store, forced, FORCED_STOP_GAP_S, attrgetter("node")):
+        yield _report_forced(store, series, requests)
+    reported = {(entry.node, entry.details.program) for entry in forced}
+    by_others = (
+        end for end in select_ends(store) if _is_killed_in_stop(end) and (end.node, end.daemon) not in reported
+    )
+    for ends in split_series(store, by_others, FORCED_STOP_GAP_S, attrgetter("node")):
+        names, first = listing(end.name for end in ends), ends[0]
+        title = f"{names} on {first.node} was killed (SIGKILL) during a shutdown at {clock(first.ts)}."
+        yield report_ends(store, ends, title)
 
 
-def _by_others(store: Store) -> Iterator[Finding]:
-    """Children that somebody else killed while their parent waited for them to stop."""
-    groups: dict[str, list[Ending]] = defaultdict(list)
-    forced = {(event.node, event.fields.get("child")) for event in store.events("child.forced", "unit.killing")}
-    for end in list_endings(store).ends:
-        killed = end.ordered and end.signal == SIGKILL and not end.hung
-        if killed and end.role in daemons.PACEMAKER_CHILDREN and (end.node, end.daemon) not in forced:
-            groups[end.node].append(end)
-    for node, ends in groups.items():
-        for group in split_series(store, ((end.ts, end) for end in ends), EPISODE):
-            yield Finding(
-                node,
-                f"{listing(end.name for end in group)} on {node} was killed (SIGKILL) during a shutdown "
-                f"at {clock(group[0].ts)}.",
-                at=group[0].ts,
-                until=group[-1].ts if len(group) > 1 else None,
-                evidence=tuple(dict.fromkeys(event for end in group for event in end.events)),
-                daemon=group[0].daemon,
-                pid=group[0].pid,
-                other_pids=tuple(filter(None, (end.pid for end in group[1:]))),
-            )
+def _is_killed_in_stop(end: DaemonEnd) -> bool:
+    return end.is_in_stop and end.signal == SIGKILL and not end.was_unresponsive and end.role in PACEMAKER_CHILDREN
 
 
-def _name(event: Event) -> str:
-    """The daemon that is killed: named by its parent, or a process of a unit that systemd kills with SIGKILL."""
-    if event.kind != "unit.killing":
-        return event.fields.get("child", "")
-    stop = event.fields.get("signame", "SIGKILL").removeprefix("SIG") == "KILL" and "client request" not in event.text
-    name = find_daemon_by_process(event.fields.get("program", "")) if stop else ""
-    return name if daemons.get_role(name) in daemons.PACEMAKER_CHILDREN else ""
-
-
-def _deaths(store: Store, node: str, names: set[str], ts: float) -> list[int]:
-    return [
-        event
-        for end in list_endings(store).ends
-        if end.node == node and end.daemon in names and ts <= end.ts <= ts + AFTER
-        for event in end.events
-    ]
+def _report_forced(store: Store, series: Sequence[Entry], requests: TimeIndex) -> Finding:
+    first, node = series[0], series[0].node or ""
+    names = [entry.details.program for entry in series]
+    near = requests.between([node], first.ts - FORCED_STOP_GAP_S, series[-1].ts + FORCED_END_S)
+    asked = [event.id for event in reversed(near) if event.fields.get("child") in names]
+    ends = (end for end in select_ends(store) if end.node == node and 0 <= end.ts - first.ts <= FORCED_END_S)
+    of_ends = [event for end in ends if end.daemon in names for event in end.events]
+    title = f"{listing(names)} on {node} did not stop in time and was killed at {clock(first.ts)}."
+    finding = report_entry(first, title, series[1:])
+    evidence = dict.fromkeys((*finding.evidence[:MAX_REPEATS], *asked[:MAX_REPEATS], *of_ends))
+    return replace(finding, evidence=tuple(evidence))

@@ -21,118 +21,98 @@ it after the fifth try, and the daemons that depend on it exit too.
    @dump-process
 """
 
-from bisect import bisect, bisect_left, bisect_right
-from collections import defaultdict
-from collections.abc import Iterator
-from itertools import dropwhile
+from bisect import bisect
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from operator import attrgetter
 
+from pcmklog.common.windows import DYING_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import group_rows
-from pcmklog.model import Event, Finding
-from pcmklog.parsers import daemons
+from pcmklog.database.rows import coalesce, group_rows, make_row
+from pcmklog.model import Finding
+from pcmklog.parsers.daemons import get_role
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import report_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._endings import list_endings, split_series
-from pcmklog.rules.forks._loops import find_loops
-from pcmklog.state.divergence.exits import parse_leading_number
+from pcmklog.rules.forks._ends import find_loops, select_ends, split_series
+from pcmklog.state.nodes.daemon_faults import UNRESPONSIVE_KILL, Hang, list_hangs
 from pcmklog.store import Store, once
+from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import clock, times
 
-EPISODE = 120.0
-STARTUP = 30.0  # seconds in which a daemon may wait for Corosync and for the other daemons
-KILLED = "child.killed_unresponsive"
+HANG_GAP_S = 150.0  # between the starts of two hangs of one episode; pacemakerd's five tries take 30 seconds
+DAEMON_START_S = 30.0  # for which a new daemon may wait for Corosync and for the other daemons
 
 
-@rule("FRK209", "child-unresponsive", "error", reads=("child.unresponsive", KILLED, "pacemakerd.ready", "child.forked"))
+@rule(
+    "FRK209",
+    "child-unresponsive",
+    "error",
+    reads=("child.unresponsive", UNRESPONSIVE_KILL, "pacemakerd.ready", "child.forked"),
+)
 def child_unresponsive(store: Store) -> Iterator[Finding]:
     """Report daemons that did not respond to pacemakerd, in one finding for each daemon and episode."""
-    kept: dict[tuple[str, str, int], list[tuple[float, Event]]] = defaultdict(list)
-    boots = {node: sorted(row.ts for row in own) for node, own in group_rows(store.table("boot"), "node").items()}
-    for event in store.events("child.unresponsive", KILLED):
-        if event.node is not None and event.ts is not None:
-            boot = bisect(boots.get(event.node, ()), event.ts)
-            kept[event.node, daemons.get_role(event.fields.get("child", "")), boot].append((event.ts, event))
-    for (node, role, _), events in kept.items():
-        for group in map(_drop_other_processes, split_series(store, events, EPISODE)):
-            kills = [event for event in group if event.kind == KILLED]
-            tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)
-            if (not kills and tries < 2) or _in_a_loop(store, node, role, group):
-                continue
-            first, last = group[0], group[-1]
-            end = (
-                f" and was killed{f' {times(len(kills))}' if len(kills) > 1 else ''}" if kills else f" ({tries} tries)"
-            )
-            is_starting = not kills and _is_starting(store, node, role, first)
-            end = f" while it was starting{end}" if is_starting else end
-            yield Finding(
-                node,
-                f"{first.fields.get('child')} on {node} did not respond to pacemakerd "
-                f"from {clock(first.ts)} to {clock(last.ts)}{end}.",
-                at=first.ts,
-                until=last.ts if last is not first else None,
-                evidence=tuple(event.id for event in (*kills, *group))[:MAX_COURSE_LINES]
-                + _deaths(store, node, role, group),
-                severity=None if kills else "info" if is_starting else "warning",
-                daemon=first.fields.get("child", ""),
-                variant="replaced" if kills else "",
-            )
+    hangs: dict[Proof, Hang] = {hang.events[0].id: hang for hang in list_hangs(store)}
+    entries = select_entries(store, "daemon-unresponsive")
+    boots = group_rows(select_entries(store, "booted", with_routine=True), "node")
+
+    def identify_repeat(entry: Entry) -> tuple[str | None, str, int]:
+        return entry.node, entry.details.program, bisect(boots.get(entry.node, ()), entry.ts, key=attrgetter("ts"))
+
+    for series in split_series(store, entries, HANG_GAP_S, identify_repeat):
+        finding = _report(store, series[0], [hangs[entry.proofs[0]] for entry in series])
+        if not _is_in_loop(store, series[0], coalesce(finding.until, series[0].ts)):
+            yield finding
 
 
-def _drop_other_processes(group: list[Event]) -> list[Event]:
-    """Return an episode without the single tries of the processes before and after those that hung."""
-    return _drop_leading_tries(_drop_leading_tries(group)[::-1])[::-1]
-
-
-def _drop_leading_tries(group: list[Event]) -> list[Event]:
-    """Drop the leading single tries that another process missed, as one does while it starts or exits."""
-    pid = next((one.fields.get("pid") for one in group if one.fields.get("tries") != "1"), None)
-    return [*dropwhile(lambda one: pid is not None and one.fields.get("pid") != pid, group)]
-
-
-def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
-    """Return whether the daemon had just been started and had not yet said that it accepts connections."""
-    at = first.ts or 0.0
-    own = [
-        event for event in _progress(store).between([node], at - STARTUP, at) if daemons.get_role(event.daemon) == role
-    ]
-    # On a slow machine the first try comes before the daemon's first line.
-    later = (
-        event.pid for event in _progress(store).between([node], at, at + STARTUP) if event.kind == "daemon.started"
+def _report(store: Store, entry: Entry, hangs: Sequence[Hang]) -> Finding:
+    daemon, events = entry.details.program, [event for hang in hangs for event in hang.events]
+    kills = [hang.events[-1] for hang in hangs if hang.was_killed]
+    if kills:
+        outcome, severity = f" and was killed{f' {times(len(kills))}' if len(kills) > 1 else ''}", None
+    else:
+        outcome, severity = f" ({max(hang.tries for hang in hangs)} tries)", "warning"
+        if _is_starting(store, entry):
+            outcome, severity = f" while it was starting{outcome}", "info"
+    until = coalesce(events[-1].ts, entry.ts)
+    title = f"{daemon} on {entry.node} did not respond to pacemakerd from {clock(entry.ts)} to {clock(until)}{outcome}."
+    ends = _index_ends(store).between([entry.node or ""], entry.ts, until + DYING_S)
+    of_ends = [event for row in ends if row.end.daemon == daemon for event in row.end.events]
+    return replace(
+        report_entry(entry, title),
+        until=until if len(events) > 1 else None,
+        evidence=(*(event.id for event in (*kills, *events)[:MAX_COURSE_LINES]), *of_ends),
+        severity=severity,
+        pid=None,
+        variant="replaced" if kills else "",
     )
-    return (bool(own) and own[-1].kind == "daemon.started") or first.fields.get("pid", "") in map(str, later)
 
 
-_progress = once(lambda store: TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational")))
-
-
-def _in_a_loop(store: Store, node: str, role: str, group: list[Event]) -> bool:
-    """In a loop of respawns, or without the daemons it needs in one, it has nothing to answer with."""
-    first, last = group[0].ts or 0.0, group[-1].ts or 0.0
-    return any(begin <= first and last <= end for begin, end in _spans(store).get((node, role), ()))
-
-
-def _deaths(store: Store, node: str, role: str, group: list[Event]) -> tuple[int, ...]:
-    first, last = group[0].ts or 0.0, group[-1].ts or 0.0
-    hung = _hung(store).get((node, role), [])
-    near = hung[bisect_left(hung, first, key=_time) : bisect_right(hung, last + 5, key=_time)]
-    return tuple(event for end in near for event in end.events)
+def _is_starting(store: Store, entry: Entry) -> bool:
+    """Return whether the daemon had just been started and had not yet said that it accepts connections."""
+    index, nodes, role = _index_progress(store), [entry.node or ""], get_role(entry.details.program)
+    earlier = [
+        event for event in index.between(nodes, entry.ts - DAEMON_START_S, entry.ts) if get_role(event.daemon) == role
+    ]
+    if earlier and earlier[-1].kind == "daemon.started":
+        return True
+    # On a slow machine the first try comes before the daemon's first line.
+    later = index.between(nodes, entry.ts, entry.ts + DAEMON_START_S)
+    return any(event.kind == "daemon.started" and event.pid == entry.details.pid for event in later)
 
 
 @once
-def _spans(store: Store) -> dict[tuple[str, str], list[tuple[float, float]]]:
-    """When daemons were in loops, by node and role."""
-    found: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
-    for loop in find_loops(store):
-        found[loop.node, loop.role].append((loop.first, loop.last))
-    return found
+def _index_progress(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational"))
+
+
+def _is_in_loop(store: Store, entry: Entry, until: float) -> bool:
+    """Return whether the daemon was being respawned repeatedly, so that no process was there to respond."""
+    loops = (loop for loop in find_loops(store) if (loop.node, loop.daemon) == (entry.node, entry.details.program))
+    return any(loop.first <= entry.ts and until <= loop.last for loop in loops)
 
 
 @once
-def _hung(store: Store) -> dict[tuple[str, str], list[Ending]]:
-    """The ends of daemons that were killed for their silence, by node and role, in the order of time."""
-    return group_rows((end for end in list_endings(store).ends if end.hung), "node", "role")
-
-
-def _time(end: Ending) -> float:
-    return end.ts
+def _index_ends(store: Store) -> TimeIndex:
+    ends = (end for end in select_ends(store) if end.was_unresponsive)
+    return TimeIndex(make_row(id=end.events[0], node=end.node, ts=end.ts, end=end) for end in ends)

@@ -21,19 +21,21 @@ releases the node stays a member without that daemon and cannot shut down.
 4. @goal node-runs form=pacemaker when='Once the reason is removed'
 """
 
-from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from operator import attrgetter
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.model import Event, Finding
+from pcmklog.common.windows import SAME_ATTEMPT_S, SAME_INCIDENT_S
+from pcmklog.database.near import TimeIndex
+from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.forks._endings import split_series
+from pcmklog.rules.forks._ends import FATAL_STATUS, report_ends, select_ends, split_series
+from pcmklog.state.nodes.daemon_ends import FATAL_REPORTS, DaemonEnd
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-EPISODE, SAME_START_S = 30.0, 2.0
 PROPERTY = compile_lazily(r"\b\w+-watchdog-timeout\b")
-PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
 SHUTDOWNS = ("child.fatal", "sbd.watchdog_refused")  # Pacemaker stops on the node after these messages.
 
 
@@ -45,38 +47,41 @@ SHUTDOWNS = ("child.fatal", "sbd.watchdog_refused")  # Pacemaker stops on the no
 )
 def child_disabled(store: Store) -> Iterator[Finding]:
     """Report daemons that were not restarted after a fatal exit, in one finding for each node and episode."""
-    kept: dict[str, list[tuple[float, Event]]] = defaultdict(list)
-    for event in store.events("child.exited", *PARENT, "pacemakerd.respawn_inhibited", "daemon.respawn_inhibited"):
-        fatal = event.kind != "child.exited" or event.fields.get("status") == "100"
-        if fatal and event.node is not None and event.ts is not None:
-            kept[event.node].append((event.ts, event))
-    for node, events in kept.items():
-        for group in split_series(store, events, EPISODE):
-            yield from _finding(node, group)
+    inhibitions = TimeIndex(store.events("pacemakerd.respawn_inhibited", "daemon.respawn_inhibited"))
+    for series in split_series(store, filter(_is_disabled, select_ends(store)), SAME_INCIDENT_S, attrgetter("node")):
+        finding = _report(store, series)
+        near = inhibitions.between([series[0].node], series[0].ts - SAME_INCIDENT_S, series[-1].ts + SAME_INCIDENT_S)
+        yield replace(finding, evidence=(*finding.evidence, *(event.id for event in near)))
 
 
-def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
-    told = [event for event in group if event.kind in PARENT]
-    exits = [event for event in group if event.kind == "child.exited"]
-    if not told and not exits:
-        return
-    proofs = [*told, *exits]
-    names = [event.fields.get("child") or event.daemon for event in sorted(proofs, key=lambda e: (e.ts or 0.0, e.id))]
-    first, last = (pick(event.ts or 0.0 for event in proofs) for pick in (min, max))
-    down = any(event.kind in SHUTDOWNS for event in told)
-    after = "Pacemaker shut down" if down else "it was not restarted"
-    why = next((event.text for event in told if event.kind == "sbd.watchdog_refused"), "")
-    quote = why.removeprefix("Shutting down: ")
-    lead = f"{listing(names)} on {node} exited at {clock(first)} with a fatal status, and {after}"
-    yield Finding(
-        node,
-        f"{lead}: {quote}." if quote else f"{lead}.",
+def _is_disabled(end: DaemonEnd) -> bool:
+    return end.is_fatal or (end.status == FATAL_STATUS and "child.exited" in end.reporters)
+
+
+def _report(store: Store, ends: Sequence[DaemonEnd]) -> Finding:
+    first = ends[0]
+    events = store.known({event for end in ends for event in end.events})
+    reports = [event for _, event in sorted(events.items()) if event.kind in FATAL_REPORTS]
+    outcome = "Pacemaker shut down" if any(event.kind in SHUTDOWNS for event in reports) else "it was not restarted"
+    refusal = next((event.text for event in reports if event.kind == "sbd.watchdog_refused"), "")
+    quote = refusal.removeprefix("Shutting down: ")
+    names = listing(end.daemon for end in ends)
+    lead = f"{names} on {first.node} exited at {clock(first.ts)} with a fatal status, and {outcome}"
+    finding = report_ends(store, ends, f"{lead}: {quote}." if quote else f"{lead}.")
+    return replace(
+        finding,
         quote=quote,
         lead=f"{lead}.",
-        at=first,
-        until=last if last - first > SAME_START_S else None,
-        evidence=tuple(event.id for event in (*proofs, *(event for event in group if event not in proofs))),
-        daemon=names[0],
-        variant="watchdog-too-short" if "too short" in why else "no-sbd" if why else "",
-        extra={"property": named[0]} if (named := PROPERTY.search(why)) else {},
+        until=finding.until if ends[-1].ts - first.ts > SAME_ATTEMPT_S else None,
+        evidence=tuple(dict.fromkeys((*(event.id for event in reports), *finding.evidence))),
+        pid=None,
+        other_pids=(),
+        variant=_choose_variant(refusal),
+        extra={"property": named[0]} if (named := PROPERTY.search(refusal)) else {},
     )
+
+
+def _choose_variant(refusal: str) -> str:
+    if not refusal:
+        return ""
+    return "watchdog-too-short" if "too short" in refusal else "no-sbd"

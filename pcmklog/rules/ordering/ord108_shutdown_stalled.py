@@ -29,6 +29,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
+from operator import attrgetter
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import find_latest, is_after
@@ -42,7 +43,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.forks._endings import split_series
+from pcmklog.rules.forks._ends import split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.absences import read_absences
@@ -143,7 +144,7 @@ def _report_blocked_elsewhere(store: Store, told: dict[str, list[Row]], reported
     """Report the blocked shutdowns that only the log of the DC shows."""
     for node, mine in told.items():
         blocked = [sign for sign in mine if sign.kind == "node.shutdown_blocked" and sign.id not in reported]
-        for group in split_series(store, ((sign.ts, sign) for sign in blocked), SCHEDULER_REPEAT_S):
+        for group in split_series(store, blocked, SCHEDULER_REPEAT_S, attrgetter("kind")):
             first, last = group[0], group[-1]
             if not is_fenced(store, node, first.ts, last.ts + UNFINISHED_SHUTDOWN_S):
                 found = Finding(node, "", at=first.ts, evidence=tuple(sign.id for sign in group[:MOST_STEPS]))
