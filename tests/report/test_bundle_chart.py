@@ -14,10 +14,10 @@ from pcmklog.report.chart.bundle.build import build_bundle_chart
 from pcmklog.report.chart.bundle.folding import Position, group_neighbours
 from pcmklog.report.chart.bundle.summary import MAX_BARS, summarize_chart
 from pcmklog.report.chart.content.focus import parse_time
-from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.types import list_rows
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.report.picture.plot_data import build_plot_data, list_ticks
+from pcmklog.timeline.phases.model import Frame
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.report_large import vast

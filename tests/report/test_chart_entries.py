@@ -11,12 +11,12 @@ from pcmklog.incidents.grouping.period import select_entries
 from pcmklog.pipeline import examine, explain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
-from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.tracks import ALIKE_S
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.narrative.prose import locate
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import load_kinds
+from pcmklog.timeline.phases.fencing import is_fencing_result
 from tests.support.chart_invariants import ROUNDING_S, list_chart_faults, list_rows
 from tests.support.chart_reading import find_row, get_chart, list_bars, spell
 from tests.support.logs import bundle
@@ -75,6 +75,8 @@ def describe_entries(store, entries):
         if edge == "down" and entry.bounds and entry.bounds.earliest:
             is_range = entry.bounds.latest - entry.bounds.earliest > SAME_MOMENT_S
             at = entry.bounds.earliest if is_range else at
+        if edge == "down" and entry.details.seconds:  # clients may have lost the service when its node was cut off
+            at = None
         if edge:
             names = {entry.node} if edge == "fencing" else {entry.details.service, entry.details.resource}
             line = locate(store.locate_lines(entry.proofs[:1])[0])
@@ -136,6 +138,8 @@ def shows(mark, entry):
         is_same_result = (mark["bar"]["kind"] == "fault") == (entry["kind"] == "fencing-failed")
         if not is_same_result or mark["bar"]["line"] != entry["line"]:
             return False
+    if entry["at"] is None:
+        return mark["bar"]["line"] == entry["line"]
     return abs(mark["at"] - entry["at"]) <= mark["slack"]
 
 
@@ -298,6 +302,28 @@ def test_nothing_runs_on_a_paused_machine_and_its_service_is_unresponsive():
         [("silent", "09:49", "10:09", "No log messages")],
         [("silent", "09:49", "10:09", "Paused with its node")],
     ]
+
+
+@pytest.mark.parametrize(("key", "node", "length"), [("i6", "oslo", "6 to 31"), ("i4", "riga", "4 to 27")])
+def test_a_service_on_a_node_that_was_cut_off_has_the_range_and_the_state_of_the_text(key, node, length):
+    incident = read_incidents(TRIO)[key]
+    assert f"{length} seconds" in spell(incident["narrative"]["impact"])
+    assert [bar[3] for bar in list_bars(find_row(incident["chart"], "cache"), "waiting", "fault")] == [
+        "Running, but possibly unreachable for clients",
+        f"Down for {length} s",
+    ]
+    assert {bar[0] for bar in list_bars(find_row(incident["chart"], node, "cache"))} == {"running"}
+
+
+@pytest.mark.parametrize("key", ["i2", "i3"])
+def test_services_that_went_down_together_each_have_their_mark_in_their_own_lane(key):
+    incident = read_incidents(TRIO)[key]
+    report = sample_report(SAMPLES / CHILD_KILLED)  # the writer needs only some report
+    events = [event for event in incident["narrative"]["timeline"] if event.get("kind") == "service-down"]
+    plan = plan_chart(Writer(report, "engineer"), incident["chart"], events, {})
+    rows = (row for lane in plan.lanes for row in lane.rows)
+    marked = [(row.title[0].text, mark.text[0].text) for row in rows for mark in row.marks]
+    assert sorted(marked) == [("cache", "cache"), ("portal", "portal")]
 
 
 def test_each_failed_attempt_to_fence_is_drawn():

@@ -254,6 +254,7 @@ FORMS: dict[str, Form] = {
     "state/procedures/steps.toml": Names(Keys("text ended command command_kinds setting")),
     "state/reactions/reactions.toml": Names(RECORD),
     "timeline/kinds.toml": Names(RECORD),
+    "report/chart/content/phases.toml": Names(RECORD),
     "state/recoveries.toml": Keys(recovery=Keys("kinds then same text")),
     "state/releases/compatibility.toml": Keys(
         corosync=Keys("since transports encrypted ciphers source"),

@@ -5,9 +5,9 @@ from math import inf
 from pcmklog.query.examined import Examined
 from pcmklog.query.timeline.entries import resolve_nodes_and_range, take_incident_as_time
 from pcmklog.report.chart.bundle.build import build_bundle_chart
-from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.types import Chart
 from pcmklog.timeline import Wanted
+from pcmklog.timeline.phases.model import Frame
 from pcmklog.words import shown_in
 
 

@@ -13,7 +13,6 @@ from pcmklog.report import facts
 from pcmklog.report.chart.bundle.build import ALL_TIME, build_bundle_chart
 from pcmklog.report.chart.bundle.summary import summarize_chart
 from pcmklog.report.chart.content.orders import MAX_UNITS, list_units
-from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_sequence_chart
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.data.step_table.selection import find_table
@@ -23,6 +22,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.sequences.listing import select_sequences
 from pcmklog.state.sequences.record import list_sequences
+from pcmklog.timeline.phases.model import Frame
 
 
 def collect_charts(
@@ -90,7 +90,7 @@ def _list_sequence_charts(
         for sequence in (one for one in list_sequences(store) if one.name in rows):
             failure = failures.get(sequence.name)
             with contain_errors(store, "the chart of a startup or shutdown"):
-                chart = build_sequence_chart(store, sequence, rows[sequence.name], failure, units)
+                chart = build_sequence_chart(store, tables, sequence, rows[sequence.name], failure, units)
                 row: Section = {"id": sequence.name, "chart": chart, "good": None, "table": None}
                 if failure or facts.is_faulty_sequence(rows[sequence.name]):
                     row["good"] = next((good.name for good in tables.choose_comparisons(sequence).good), None)

@@ -60,9 +60,10 @@ def build_plot_data(report: Report) -> PlotData | None:
     if not times:
         return None
     plot = _Plot(report, chart, findings)
+    near = find_focus_range(findings)
     return {
         "all": [min(times), max(times)],
-        "near": find_focus_range(findings),
+        "near": (max(near[0], min(times)), min(near[1], max(times))) if near else None,  # no margin outside the logs
         "nodes": [
             {"name": wording.flatten_text(name), "note": _list_versions(report, name), "colour": plot.get_colour(name)}
             for name in plot.nodes

@@ -2,8 +2,6 @@
 
 build.py      the lanes of all services and nodes; start reading here
 events.py     the row and the tick of each entry
-services.py   the outages of a service, and where it ran between them
-nodes.py      the rows of a node
 folding.py    the merging of neighbours if there are too many bars or ticks
 summary.py    the shorter chart at the top of a report without an incident
 """

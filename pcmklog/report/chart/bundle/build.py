@@ -6,20 +6,27 @@ same code as those in the chart of an incident.
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import count
+from itertools import chain, count, islice
 from math import inf, isfinite
 
+from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.bundle.events import RowAddress, choose_row, draw_ticks, is_essential
 from pcmklog.report.chart.bundle.folding import fold_entries, fold_periods
-from pcmklog.report.chart.bundle.nodes import build_node_lane, draw_fencing_waits, list_resource_tracks
-from pcmklog.report.chart.bundle.services import draw_outages, draw_places, list_services
-from pcmklog.report.chart.content.history import find_extent
+from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.rows import build_host_track, build_membership_track, build_resource_tracks
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Period, Track, name_all
+from pcmklog.report.chart.content.services import ShownOutage, draw_outage, list_places
+from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Period, Track, name_all, stack_periods
 from pcmklog.report.chart.types import Chart, Row, list_rows
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.phases.absences import has_lost_node
+from pcmklog.timeline.phases.fencing import select_attempts
+from pcmklog.timeline.phases.lookup import find_extent, list_nodes
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Subject, map_services, select_downtimes
 from pcmklog.timeline.selection import select_period
 from pcmklog.words import natural
 
@@ -28,7 +35,7 @@ MAX_ITEMS = 2000
 """Outages and fencings, other entries, other bars and the bars of details each have this limit for themselves."""
 MAX_SERVICES = 24  # beyond this number, the services that were only started share a lane
 MAX_RESOURCE_ROWS = 200
-MARGIN, MIN_MARGIN_S = 0.01, 0.5
+MARGIN, MIN_BUNDLE_MARGIN_S = 0.01, 0.5
 
 
 def build_bundle_chart(
@@ -63,7 +70,7 @@ def _choose_frame(stores: Sequence[Store], within: Frame) -> Frame | None:
         return None
     since = within.since if isfinite(within.since) else min(*times, within.until)
     until = within.until if isfinite(within.until) else max(*times, since)
-    margin = max((until - since) * MARGIN, MIN_MARGIN_S)
+    margin = max((until - since) * MARGIN, MIN_BUNDLE_MARGIN_S)
     return Frame(
         since if isfinite(within.since) else since - margin, until if isfinite(within.until) else until + margin
     )
@@ -74,37 +81,35 @@ class _ClusterChart:
 
     def __init__(self, store: Store, frame: Frame, nodes: Collection[str]) -> None:
         self._store, self._frame = store, frame
-        self._services = {service.name: service for service in list_services(store)}
-        owners = {resource: service.name for service in self._services.values() for resource in service.resources}
+        self._services = {service.parent or service.name: service for service in map_services(store).values()}
+        owners = {resource: name for name, service in self._services.items() for resource in service.resources}
         self._entries: dict[RowAddress, list[Entry]] = defaultdict(list)
         for entry in select_period(read_timeline(store), *frame):
             address = choose_row(entry, owners)
             if address.lane != "node" or not nodes or address.name in nodes:
                 self._entries[address].append(entry)
-        known = {row.name for row in store.table("node") if not nodes or row.name in nodes}
+        known = {node for node in list_nodes(store) if not nodes or node in nodes}
         self._nodes = sorted(known | {address.name for address in self._entries if address.lane == "node"}, key=natural)
         self._tracks: dict[RowAddress, Track] = {}
 
     def serialize(self, most: int, *, quotes_lines: bool) -> Chart:
         """Return the chart."""
         lanes = [*self._build_service_lanes(most), *self._build_cluster_lanes(), *self._build_node_lanes(most)]
-        chart = serialize_chart(self._store, ["Timeline"], self._frame, lanes, (), ())
+        chart = serialize_chart(self._store, ChartDraft(["Timeline"], self._frame, lanes))
         tracks = list_tracks(track for lane in lanes for track in lane.tracks)
         rows = (row for lane in chart["lanes"] for row in list_rows(lane["rows"]))
         self._add_ticks(dict(zip(tracks, rows, strict=True)), most, quotes_lines=quotes_lines)
         return chart
 
     def _build_service_lanes(self, most: int) -> list[LaneDraft]:
-        outages = draw_outages(self._store, read_timeline(self._store), self._frame)
         named = {address.name for address in self._entries if address.lane == "service"}
         every = sorted({*named, *self._services}, key=natural)
+        outages = {name: self._list_outages(name) for name in every}
         eventful = {name for name in every if outages[name] or self._is_eventful(name)}
         names = [name for name in every if name in eventful or len(every) <= MAX_SERVICES]
-        tracks = [Track("service", name_all([name]), outages[name], (name,)) for name in names]
+        tracks = [Track("service", name_all([name]), self._draw_outages(outages[name]), (name,)) for name in names]
         fold_periods(tracks, most)
-        places = [
-            Track("service", [], self._draw_places(name, track)) for name, track in zip(names, tracks, strict=True)
-        ]
+        places = [Track("service", [], self._draw_places(name, outages[name])) for name in names]
         fold_periods(places, most)
         for name, track, background in zip(names, tracks, places, strict=True):
             track.periods[:0] = background.periods
@@ -120,10 +125,26 @@ class _ClusterChart:
         entries = self._entries.get(RowAddress("service", service, "service"), ())
         return any(entry.kind != "service-started" for entry in entries)
 
-    def _draw_places(self, name: str, outages: Track) -> list[Period]:
+    def _list_outages(self, name: str) -> list[ShownOutage]:
+        """Return the outages of a service that have an entry.  An open outage reaches the end of the logs."""
+        resources = self._services[name].resources if name in self._services else ()
+        logs_end = find_extent(self._store).until
+        return [
+            ShownOutage(downtime, coalesce(downtime.ended, max(logs_end, downtime.began)), downtime.proof)
+            for downtime in select_downtimes(self._store, resources, self._frame)
+            if downtime.down
+        ]
+
+    def _draw_outages(self, outages: Sequence[ShownOutage]) -> list[Period]:
+        bars = (bar for shown in outages for bar in draw_outage(shown, shown.until))
+        return [bar for bar in bars if bar.kind not in (None, "silent") and self._frame.overlaps(bar.began, bar.ended)]
+
+    def _draw_places(self, name: str, outages: Sequence[ShownOutage]) -> list[Period]:
+        """Return where a service ran while it had no outage."""
         if name not in self._services:
             return []
-        return draw_places(self._store, self._services[name], outages.periods, self._frame)
+        places = list_places(self._store, self._services[name], outages, self._frame)
+        return stack_periods(self._frame, places, (Period(None, shown.began, shown.until) for shown in outages))
 
     def _build_cluster_lanes(self) -> Iterator[LaneDraft]:
         """Yield a lane for the entries that belong to no node, if there are any."""
@@ -132,25 +153,45 @@ class _ClusterChart:
             yield LaneDraft("others", None, [self._tracks[address]])
 
     def _build_node_lanes(self, most: int) -> list[LaneDraft]:
-        lanes = {node: build_node_lane(self._store, node, self._frame) for node in self._nodes}
-        for address, entries in self._entries.items():
-            if address.lane == "node":
-                track = self._tracks[address] = lanes[address.name].ensure_track(address.row)
-                if address.row == "fencing":
-                    track.periods += draw_fencing_waits(entries)
+        lanes = {node: self._build_node_lane(node) for node in self._nodes}
+        for address in (address for address in self._entries if address.lane == "node"):
+            self._tracks[address] = lanes[address.name].ensure_track(address.row)
         resources = self._rank_resources()
         for node, lane in lanes.items():
             room = max(MAX_RESOURCE_ROWS // len(lanes), 1)
-            lane.tracks[0].details = list_resource_tracks(self._store, node, resources, self._frame, room)
+            rows = (build_resource_tracks(self._store, node, [subject], self._frame) for subject in resources)
+            lane.tracks[0].details = [*islice(chain.from_iterable(rows), room)]
         tracks = [track for lane in lanes.values() for track in lane.tracks]
         fold_periods(tracks, most)
         fold_periods([*list_tracks(detail for track in tracks for detail in track.details)], most)
         return [*lanes.values()]
 
-    def _rank_resources(self) -> list[str]:
+    def _build_node_lane(self, node: str) -> LaneDraft:
+        store, frame = self._store, self._frame
+        membership = build_membership_track(store, node, frame)
+        membership.periods = [*map(self._calm_quorum, membership.periods)]
+        # The entries of the request and the result are ticks, so the bar between them needs no label.
+        phases = (attempt.phase for attempt in select_attempts(store, frame) if attempt.target == node)
+        waits = [
+            Period("waiting", row.began, row.ended, (), row.proof, row.node) for row in phases if row.began < row.ended
+        ]
+        tracks = [
+            build_host_track(store, node, frame),
+            *build_daemon_tracks(store, node, frame),
+            Track("fencing", ["Fencing"], waits),
+        ]
+        return LaneDraft("node", node, [membership, *(track for track in tracks if track.periods or track.details)])
+
+    def _calm_quorum(self, period: Period) -> Period:
+        """Return a loss of quorum without red if only orderly stops led to it."""
+        if period.is_fault and not has_lost_node(self._store, Frame(period.began, period.ended).widen(SAME_MOMENT_S)):
+            return period._replace(is_fault=False)
+        return period
+
+    def _rank_resources(self) -> list[Subject]:
         """Return all resources of services, first those of the services to which something happened."""
         names = sorted(self._services, key=lambda name: (not self._is_eventful(name), natural(name)))
-        return [resource for name in names for resource in self._services[name].resources]
+        return [Subject(resource, (resource,)) for name in names for resource in self._services[name].resources]
 
     def _add_ticks(self, rows: Mapping[Track, Row], most: int, *, quotes_lines: bool) -> None:
         placed = [(address, entry) for address, entries in self._entries.items() for entry in entries]

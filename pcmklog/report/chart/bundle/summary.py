@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from math import isfinite
 
-from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.types import Chart, Lane, Row, has_caption, list_rows
+from pcmklog.timeline.phases.model import Frame
 from pcmklog.words import format_iso
 
 MAX_NODES, MAX_SERVICES = 16, 6

@@ -1,21 +1,19 @@
-"""Build the chart of each incident from the state of the cluster and the incident's narrative."""
+"""Build the chart of each incident from the timeline and the incident's narrative."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings, name_finding
-from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.nodes import build_node_lanes, calm_lanes
 from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparison
+from pcmklog.report.chart.content.picture import draw_picture
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.services import build_service_lanes, list_bands
+from pcmklog.report.chart.content.services import build_service_lanes, list_bands, list_incident_outages
 from pcmklog.report.chart.content.title import write_title
-from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
-from pcmklog.report.chart.outline import outline_chart
-from pcmklog.report.chart.types import Chart
+from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, ChartDraft, LaneDraft, Period, Track, label
 from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import drop_full_stop
@@ -23,6 +21,8 @@ from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.store import Store
+from pcmklog.timeline.phases.fencing import is_fencing_result
+from pcmklog.timeline.phases.model import Frame
 
 MAX_BARS = 80  # in a row; the chart ends where a row would have more
 MAX_RED_ARROWS = 2
@@ -36,12 +36,14 @@ def add_charts(postmortem: Postmortem, stores: Mapping[str | None, Store], repor
             report = by_id[incident["id"]]
             case = IncidentContext(stores[report.cluster], report)
             with contain_errors(case.store, "the chart of an incident"), report.bind_day():
-                incident["chart"] = build_chart(case, incident["narrative"]["timeline"], incident["waterfall"])
-                if chart := incident["chart"]:
-                    incident["picture"] = outline_chart(case.store, chart, incident)
+                draft = draft_chart(case, incident["narrative"]["timeline"], incident["waterfall"])
+                incident["chart"] = serialize_chart(case.store, draft) if draft else None
+                if draft:
+                    estimates = [claim.outage.began for claim in report.outages]
+                    incident["picture"] = draw_picture(draft.frame, draft.lanes, estimates, incident)
 
 
-def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Chart | None:
+def draft_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> ChartDraft | None:
     """Return the chart of an incident; None if the logs give it no time."""
     if (focus := choose_focus(case, events, waterfall)) is None:
         return None
@@ -50,32 +52,35 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     if (until := _find_cut(lanes)) is not None and until > focus.frame.since:
         focus, title = focus._replace(frame=Frame(focus.frame.since, until)), [*title, " (first part)"]
         lanes = _build_lanes(case, focus)
-    frame, by_node = focus.frame, {lane.node: lane for lane in lanes if lane.node}
-    anchors = add_findings(case, by_node, focus.failed, frame)
+    frame, shown = focus.frame, _add_causes(case, focus, waterfall, lanes)
+    marked = {event["node"] for event in events} - {None}  # a mark needs the lane of its node
+    lanes = [lane for lane in lanes if _has_bars(lane) or lane.node in marked]
+    if not any(map(_has_bars, lanes)) and not (lanes := _draw_events(events, frame)):
+        return None
+    return ChartDraft(title, frame, lanes, list_bands(list_incident_outages(case), frame), shown)
+
+
+def _add_causes(
+    case: IncidentContext, focus: Focus, waterfall: Waterfall | None, lanes: list[LaneDraft]
+) -> list[ArrowDraft]:
+    """Add the findings and a good run to the lanes, and return the arrows between them."""
+    by_node = {lane.node: lane for lane in lanes if lane.node}
+    anchors = add_findings(case, by_node, focus.failed, focus.frame)
     failing = by_node.get(waterfall["failing"]["node"]) if waterfall else None
     broken = None
     if waterfall and failing:
-        broken = draw_broken_order(case.store, waterfall["failing"], waterfall["broken"], failing, frame)
-    arrows = [
-        broken or _draw_refusal(case, anchors, by_node) or _draw_effect(case, anchors),
-        *_draw_fencing(case, focus, by_node),
-    ]
-    shown = [*filter(None, arrows)][:MAX_RED_ARROWS]
-    if waterfall and failing and (comparison := _compare(case, waterfall, failing, frame)):
+        broken = draw_broken_order(case.store, waterfall["failing"], waterfall["broken"], failing, focus.frame)
+    main = broken or _draw_refusal(case, anchors, by_node) or _draw_effect(case, anchors)
+    arrows = [*filter(None, (main, *_draw_fencing(case, focus, by_node)))][:MAX_RED_ARROWS]
+    if waterfall and failing and (comparison := _compare(case, waterfall, failing, focus.frame)):
         lanes.append(comparison[0])
-        shown += comparison[1]
-    calm_lanes(case, by_node, shown)
-    lanes = [
-        lane for lane in lanes if _has_bars(lane) or any(event["node"] == lane.node for event in events if lane.node)
-    ]
-    if not any(map(_has_bars, lanes)) and not (lanes := _draw_events(events, frame)):
-        return None
-    bands = list_bands(case, focus.downtimes.claims, frame)
-    return serialize_chart(case.store, title, frame, lanes, bands, shown)
+        arrows += comparison[1]
+    calm_lanes(case, by_node, arrows)
+    return arrows
 
 
 def _build_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
-    return [*build_service_lanes(case, focus), *build_node_lanes(case, focus)]
+    return [*build_service_lanes(case, focus.services, focus.bystanders, focus.frame), *build_node_lanes(case, focus)]
 
 
 def _has_bars(lane: LaneDraft) -> bool:
@@ -147,7 +152,7 @@ def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowD
 def _draw_fencing(case: IncidentContext, focus: Focus, lanes: Mapping[str, LaneDraft]) -> Iterator[ArrowDraft]:
     """Yield an arrow from each fencing operation of the incident to the node that it hit."""
     tracks = [(lane, track) for lane in lanes.values() for track in lane.tracks if track.kind == "fencing"]
-    for entry in focus.entries:
+    for entry in case.entries:
         target = lanes.get(entry.node or "")
         is_by_device = is_fencing_result(entry) and entry.kind not in ("fencing-failed", "fencing-confirmed")
         if not is_by_device or entry.node not in case.fenced:

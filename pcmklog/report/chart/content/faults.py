@@ -6,18 +6,14 @@ from typing import cast
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.absences import SUDDEN_ENDS
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
-from pcmklog.report.chart.content.entries import list_entries
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import (
-    SAME_MOMENT_S,
+    SAME_TICK_S,
     Anchor,
-    Frame,
     LaneDraft,
     Period,
     Track,
-    label,
     name_all,
     stack_periods,
 )
@@ -29,6 +25,9 @@ from pcmklog.report.narrative.prose import drop_full_stop, locate
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.tables import ChartEntry, find_table
 from pcmklog.store import Store
+from pcmklog.timeline.phases.absences import SUDDEN_ENDS
+from pcmklog.timeline.phases.lookup import list_entries
+from pcmklog.timeline.phases.model import Frame
 
 FAMILY_ROWS = {
     "CFG": "corosync",
@@ -56,11 +55,11 @@ def name_finding(finding: Finding) -> str:
     return _place_finding(finding).label or finding.name.replace("-", " ").capitalize()
 
 
-def list_resets(case: IncidentContext, node: str) -> Iterator[Period]:
+def list_resets(case: IncidentContext, node: str) -> Iterator[Frame]:
     """Yield the times from the last message of a host that went down uncleanly to its boot."""
     for finding in case.report.findings:
         if finding.node == node and _place_finding(finding).is_reset and finding.at and finding.until:
-            yield Period("silent", finding.at, finding.until, label("No log messages"), None, node)
+            yield Frame(finding.at, finding.until)
 
 
 def add_findings(
@@ -97,7 +96,7 @@ def _add_finding(
     shown = None if lasts else track.find_fault(began, SAME_FAULT_S)
     if shown and _shows_finding(track, shown, finding, began):
         return Anchor(track, min(max(began, shown.began), shown.ended))
-    if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_MOMENT_S:
+    if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_TICK_S:
         track.periods.remove(shown)  # the finding says more
     labels: list[Prose] = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
     if lasts:
@@ -130,7 +129,7 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
         return True
     distance = min(abs(period.began - at), abs(period.ended - at))
     if isinstance(period.proof, dict):
-        return distance <= SAME_MOMENT_S
+        return distance <= SAME_TICK_S
     return distance <= SAME_FAULT_S and not _place_finding(finding).label
 
 

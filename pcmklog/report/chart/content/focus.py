@@ -7,29 +7,29 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.findings.effects import get_time_of_effect
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.downtimes import IncidentDowntimes, is_outage_entry
-from pcmklog.report.chart.content.fencing import is_fencing_result
-from pcmklog.report.chart.content.history import find_extent, index_sequences
-from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
-from pcmklog.report.chart.content.tracks import Frame
+from pcmklog.report.chart.content.rows import list_running
+from pcmklog.report.chart.content.services import list_incident_outages
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch
-from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.phases.fencing import is_fencing_result
+from pcmklog.timeline.phases.lookup import find_extent, index_sequences, list_nodes
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Subject, is_outage_entry, map_services, select_downtimes
+from pcmklog.timeline.phases.resources import list_notable_operations
 
-NEAR_S = 120.0  # an event so near to the incident is always drawn
+ALWAYS_SHOWN_S = 120.0  # an event so near to the incident is always drawn
 MAX_CHANGES_BETWEEN = 6  # of the cluster's state; with more, a distant event would squash the incident
-MARGIN, MIN_MARGIN_S = 0.08, 3.0
+MARGIN, MIN_INCIDENT_MARGIN_S = 0.08, 3.0
 END_MARGINS = 1.5  # the label of a recovery needs room
-MIN_LENGTH_S = 20.0
-IDLE_S = 60.0  # a longer pause is likely to be folded, so it counts no more for the margins
+MIN_CHART_S = 20.0
+FOLDED_PAUSE_S = 60.0  # a longer pause is likely to be folded, so it counts no more for the margins
 BEYOND_LOGS_S = 1.0
 MAX_FAILED_NODES = 2  # that show their host and their daemons
 MAX_RESOURCES = 8
@@ -40,7 +40,7 @@ MAX_SEARCHED = 200  # services among which those are sought
 class Focus(NamedTuple):
     """What a chart is about.  The `nodes` are those involved, the most important first, and begin with the `failed`.
 
-    The `services` were down according to the `entries` of the incident.  The `bystanders` are drawn for comparison.
+    The `services` were down according to the entries of the incident.  The `bystanders` are drawn for comparison.
     """
 
     frame: Frame
@@ -49,8 +49,6 @@ class Focus(NamedTuple):
     services: list[Subject]
     bystanders: list[Subject]
     resources: list[Subject]
-    entries: list[Entry]
-    downtimes: IncidentDowntimes
 
 
 def parse_time(iso: str) -> float:
@@ -61,9 +59,7 @@ def parse_time(iso: str) -> float:
 def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Focus | None:
     """Return what the chart shows; None if the incident has no time."""
     failed = _list_failed_nodes(case, waterfall)
-    entries = case.entries
-    downtimes = IncidentDowntimes(case.store, entries, case.report.outages)
-    core = [*_list_core_times(case, entries, downtimes)]
+    core = [*_list_core_times(case)]
     if (frame := _choose_frame(case, core, events, waterfall, failed)) is None:
         return None
     outages = [claim.outage for claim in case.report.outages]
@@ -73,11 +69,11 @@ def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: 
         *(event["node"] for event in events),
         *case.report.incident.nodes,
     )
-    services = _list_services(case, entries)
+    services = _list_services(case)
     bystanders = [] if outages else [one for one in _list_bystanders(case, frame, failed) if one not in services]
     resources = _list_resources(case, services)
     nodes = _drop_repeats(named)
-    return Focus(frame, failed[:MAX_FAILED_NODES], nodes, services, bystanders, resources, entries, downtimes)
+    return Focus(frame, failed[:MAX_FAILED_NODES], nodes, services, bystanders, resources)
 
 
 def _drop_repeats(names: Iterable[str | None]) -> list[str]:
@@ -110,7 +106,7 @@ def _choose_frame(
         frame = _extend(case.store, frame, at)
     for node in failed[:MAX_FAILED_NODES]:  # a startup or shutdown is not cut in half
         for sequence in index_sequences(case.store).select(node, Frame(frame.since, frame.since)):
-            if frame.since - sequence.began <= NEAR_S:
+            if frame.since - sequence.began <= ALWAYS_SHOWN_S:
                 frame = _extend(case.store, frame, sequence.began)
     return _add_margins(case.store, frame, [*times, *further])
 
@@ -118,21 +114,21 @@ def _choose_frame(
 def _add_margins(store: Store, frame: Frame, times: Iterable[float]) -> Frame:
     """Return a frame that also shows the state before and after some times, as far as the logs reach."""
     inside = sorted({*frame, *(at for at in times if frame.overlaps(at, at))})
-    length = sum(min(later - at, IDLE_S) for at, later in pairwise(inside))
-    margin = max(length * MARGIN, MIN_MARGIN_S, (MIN_LENGTH_S - length) / 2)
+    length = sum(min(later - at, FOLDED_PAUSE_S) for at, later in pairwise(inside))
+    margin = max(length * MARGIN, MIN_INCIDENT_MARGIN_S, (MIN_CHART_S - length) / 2)
     extent = find_extent(store)
     since = max(frame.since - margin, min(extent.since, frame.since) - BEYOND_LOGS_S)
     return Frame(since, min(frame.until + margin * END_MARGINS, max(extent.until, frame.until) + BEYOND_LOGS_S))
 
 
-def _list_core_times(case: IncidentContext, entries: Sequence[Entry], downtimes: IncidentDowntimes) -> Iterator[float]:
+def _list_core_times(case: IncidentContext) -> Iterator[float]:
     """Yield the times that the chart has to include."""
     report = case.report
     headline = report.headline.finding
     yield from filter(None, (headline.at, get_time_of_effect(headline)))
-    for downtime in downtimes.claims:
-        yield from (downtime.began, coalesce(downtime.outage.ended, downtime.outage.latest))
-    for entry in entries:
+    for shown in list_incident_outages(case):
+        yield from (shown.began, coalesce(shown.downtime.ended, shown.downtime.outage.latest))
+    for entry in case.entries:
         if is_outage_entry(entry) or is_fencing_result(entry):
             yield from filter(None, (entry.ts, *(entry.bounds or ())))
 
@@ -155,8 +151,8 @@ def _list_sequence_times(case: IncidentContext, waterfall: Waterfall | None) -> 
 
 def _list_fallback_times(store: Store, failed: Sequence[str]) -> list[float]:
     """Return a startup, or else the end of the logs, for a fault without a time such as a wrong setting."""
-    nodes, end = [row.name for row in store.table("node")], find_extent(store).until
-    last_minute = [max(end - IDLE_S, find_extent(store).since), end] if end < inf else []
+    nodes, end = list_nodes(store), find_extent(store).until
+    last_minute = [max(end - FOLDED_PAUSE_S, find_extent(store).since), end] if end < inf else []
     return _list_last_startup(store, failed) or _list_last_startup(store, nodes) or last_minute
 
 
@@ -171,8 +167,8 @@ def _extend(store: Store, frame: Frame, at: float) -> Frame:
     """Return a frame that includes a time, unless much has happened in between."""
     since, until = (at, frame.since) if at < frame.since else (frame.until, at)
     changes = _list_changes(store)
-    between = bisect_left(changes, until - NEAR_S / 2) - bisect_right(changes, since + NEAR_S / 2)
-    if until - since > NEAR_S and between > MAX_CHANGES_BETWEEN:
+    between = bisect_left(changes, until - ALWAYS_SHOWN_S / 2) - bisect_right(changes, since + ALWAYS_SHOWN_S / 2)
+    if until - since > ALWAYS_SHOWN_S and between > MAX_CHANGES_BETWEEN:
         return frame
     return Frame(min(frame.since, at), max(frame.until, at))
 
@@ -180,24 +176,8 @@ def _extend(store: Store, frame: Frame, at: float) -> Frame:
 @once
 def _list_changes(store: Store) -> list[int]:
     """Return the seconds in which a resource started or stopped, or a node did."""
-    times = [
-        *(at for run in list_runs(store) for at in (run.since, run.until)),
-        *(one.began for one in list_sequences(store)),
-    ]
-    return sorted({int(at) for at in times if at is not None})
-
-
-@once
-def map_services(store: Store) -> dict[str, Subject]:
-    """Return the service of each resource: its group, or else itself."""
-    rows = [row for row in index_services(store).values() if row.form not in NO_SERVICES]
-    groups = {parent: tuple(row.resource for row in own) for parent, own in group_rows(rows, "parent").items()}
-    return {
-        row.resource: Subject(row.parent, groups[row.parent])
-        if row.parent and groups[row.parent][1:]
-        else Subject(row.resource, (row.resource,))
-        for row in rows
-    }
+    times = [*(span.last for span in list_notable_operations(store)), *(row.began for row in list_sequences(store))]
+    return sorted({int(at) for at in times})
 
 
 def _list_failed_resources(case: IncidentContext) -> list[str]:
@@ -205,12 +185,12 @@ def _list_failed_resources(case: IncidentContext) -> list[str]:
     return _drop_repeats(strip_instance(name) for finding in findings for name in finding.resources)
 
 
-def _list_services(case: IncidentContext, entries: Sequence[Entry]) -> list[Subject]:
+def _list_services(case: IncidentContext) -> list[Subject]:
     """Return the services that were down: first those of the incident, then the others of its period."""
     known = map_services(case.store)
     by_name = {service.name: service for service in known.values()} | known
     names = [name for claim in (*case.main_outages, *case.report.outages) for name in claim.outage.resources]
-    names += [entry.details.resource for entry in entries if is_outage_entry(entry)]
+    names += [entry.details.resource for entry in case.entries if is_outage_entry(entry)]
     return [*dict.fromkeys(by_name[name] for name in names if name in by_name)]
 
 
@@ -226,9 +206,8 @@ def _choose_bystanders(store: Store, services: Sequence[Subject], frame: Frame, 
     """Return services that ran in a frame: first those that were interrupted, then those on a failed node."""
     ranks: dict[Subject, tuple[bool, bool]] = {}
     for service in services:
-        names = (row.name for row in store.table("node"))
-        if hosts := {node for node in names if list_running(store, node, service.resources[:1], frame)}:
-            was_down = any(index_outages(store).select(name, frame) for name in service.resources)
+        if hosts := {node for node in list_nodes(store) if list_running(store, node, service.resources[:1], frame)}:
+            was_down = bool(select_downtimes(store, service.resources, frame))
             ranks[service] = not was_down, hosts.isdisjoint(failed)
     return sorted(ranks, key=ranks.__getitem__)[:MAX_BYSTANDERS]
 

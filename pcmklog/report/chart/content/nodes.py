@@ -4,35 +4,30 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
-from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.daemons import build_daemon_tracks, map_versions
 from pcmklog.report.chart.content.faults import list_resets
-from pcmklog.report.chart.content.fencing import Attempt, build_fencing_tracks, find_actor, select_attempts
 from pcmklog.report.chart.content.focus import Focus
-from pcmklog.report.chart.content.host import build_host_track
-from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.orders import list_units
-from pcmklog.report.chart.content.resources import build_resource_tracks
-from pcmklog.report.chart.content.tracks import (
-    ArrowDraft,
-    Frame,
-    LaneDraft,
-    Period,
-    Track,
-    group_alike,
-    label,
-    merge_tracks,
+from pcmklog.report.chart.content.rows import (
+    build_fencing_tracks,
+    build_host_track,
+    build_membership_track,
+    build_resource_tracks,
+    build_unit_tracks,
 )
-from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.chart.content.tracks import ArrowDraft, LaneDraft, Period, Track, group_alike, label, merge_tracks
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
+from pcmklog.timeline.phases.fencing import Attempt, select_attempts
+from pcmklog.timeline.phases.lookup import list_nodes
+from pcmklog.timeline.phases.model import Frame
 from pcmklog.words import natural
 
 MAX_EXPANDED = 3
 MAX_MERGED_LANES = 2
-EXIT_S = 10.0  # in which the daemons exit after they have lost Corosync
-EARLIER_S = 2.0  # by which the logs of two nodes may disagree on when an incident began
+FOLLOWING_EXIT_S = 10.0  # in which the daemons exit after they have lost Corosync
 MAX_OTHERS = 64  # nodes whose history is drawn
 
 
@@ -40,15 +35,15 @@ def build_node_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
     """Return the lanes of the involved nodes by name, and then those of the others."""
     store, frame = case.store, focus.frame
     fencings: dict[str, list[Attempt]] = {}
-    for row in select_attempts(store, frame):
-        fencings.setdefault(find_actor(store, row), []).append(row)
+    for attempt in select_attempts(store, frame):
+        fencings.setdefault(attempt.actor, []).append(attempt)
     expanded = [*dict.fromkeys((*focus.failed, *[*fencings][:1], *focus.nodes, *fencings))][:MAX_EXPANDED]
     for actor in [actor for actor in fencings if actor not in expanded]:  # their operations are not left out
         for row in fencings.pop(actor):
             fencings.setdefault(row.target if row.target in expanded else expanded[-1], []).append(row)
     lanes = [_expand(case, focus, node, fencings.get(node, ())) for node in expanded]
     _add_versions(case, lanes, frame)
-    others = sorted({row.name for row in store.table("node")} - {*expanded}, key=natural)
+    others = sorted({*list_nodes(store)} - {*expanded}, key=natural)
     lanes += _merge_others(case, others[:MAX_OTHERS], frame)
     return sorted(lanes, key=lambda lane: (lane.node is None, natural(lane.node or "")))
 
@@ -68,7 +63,7 @@ def _calm_daemons(case: IncidentContext, lanes: Mapping[str, LaneDraft]) -> None
     for loss in case.select_findings(load_graph().lost_messaging):
         tracks = lanes[loss.node].tracks if loss.node and loss.node in lanes else []
         for track in (track for track in tracks if track.kind == "daemon"):
-            track.periods = [_calm_exit(period, loss.at or inf) for period in track.periods]
+            track.periods = [_calm_exit(period, coalesce(loss.at, inf)) for period in track.periods]
     began = coalesce(case.report.incident.began, -inf)
     for track in (track for lane in lanes.values() for track in lane.tracks if track.kind == "daemon"):
         track.periods = [_calm_earlier_end(period, began) for period in track.periods]
@@ -76,7 +71,7 @@ def _calm_daemons(case: IncidentContext, lanes: Mapping[str, LaneDraft]) -> None
 
 def _calm_earlier_end(period: Period, incident_began: float) -> Period:
     """Return the end of a daemon as no fault if it came before the incident, so that it is not taken for the cause."""
-    if period.kind != "event" or not period.is_fault or period.began >= incident_began - EARLIER_S:
+    if period.kind != "event" or not period.is_fault or period.began >= incident_began - SAME_MOMENT_S:
         return period
     labels = label("<end>, before this incident", end=period.labels[0])
     return period._replace(labels=[*labels, *period.labels], is_fault=False)
@@ -84,7 +79,7 @@ def _calm_earlier_end(period: Period, incident_began: float) -> Period:
 
 def _calm_exit(period: Period, corosync_ended: float) -> Period:
     """Return the end of a daemon as no fault if it only followed that of Corosync."""
-    is_effect = period.kind == "event" and 0 <= period.began - corosync_ended <= EXIT_S
+    is_effect = period.kind == "event" and 0 <= period.began - corosync_ended <= FOLLOWING_EXIT_S
     return period._replace(is_fault=False) if is_effect else period
 
 
@@ -107,18 +102,15 @@ def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame) -> Iterat
     if host.periods:
         yield host
     yield from build_daemon_tracks(case.store, node, frame)
-    off = [period for period in host.periods if period.kind == "silent"]
-    units = (build_unit_track(case.store, node, names, frame, off) for names in list_units(case, node))
-    yield from (track for track in units if track.periods)
+    yield from build_unit_tracks(case.store, node, list_units(case, node), frame, host)
 
 
 def _add_versions(case: IncidentContext, lanes: Sequence[LaneDraft], frame: Frame) -> None:
     """Name the versions in the rows of Corosync and Pacemaker, if the incident is about their difference."""
     if not any(map(is_mismatch, case.report.findings)):
         return
-    runs = [run for run in read_runs(case.store) if (run.began or 0.0) <= frame.until]
-    for kind, role in (("corosync", MESSAGING), ("pacemaker", MCP)):
-        values = {run.node: run.version for run in runs if run.role == role}
+    for kind in ("corosync", "pacemaker"):
+        values = map_versions(case.store, kind, frame.until)
         tracks = [(track, values.get(lane.node or "")) for lane in lanes for track in lane.tracks if track.kind == kind]
         has_plugin_version = kind == "corosync" and any(track.remark for track, _ in tracks)
         if len({value for _, value in tracks if value}) > 1 and not has_plugin_version:
@@ -131,7 +123,7 @@ def _merge_others(case: IncidentContext, nodes: Sequence[str], frame: Frame) -> 
     tracks = [build_membership_track(case.store, node, frame, _find_time_of_fault(case)) for node in nodes]
     by_name = {track.names: track for track in tracks}
     groups = group_alike(replace(track, remark="") for track in tracks if track.periods)
-    groups.sort(key=lambda group: not any(period.shows_fault for period in group[0].periods))
+    groups.sort(key=lambda group: not group[0].list_faults())
     if len(groups) > MAX_MERGED_LANES + 1:
         groups[MAX_MERGED_LANES:] = [[track for group in groups[MAX_MERGED_LANES:] for track in group]]
     lanes = []

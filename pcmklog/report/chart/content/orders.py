@@ -2,27 +2,15 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import REPORT_RESOLUTION_S
 from pcmklog.incidents.sequences.needs import list_needs, name_step
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details, find_pacemaker_start
-from pcmklog.report.chart.content.entries import find_near_entry
-from pcmklog.report.chart.content.focus import NEAR_S, parse_time
-from pcmklog.report.chart.content.history import index_sequences
+from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details
+from pcmklog.report.chart.content.focus import ALWAYS_SHOWN_S, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
-from pcmklog.report.chart.content.membership import build_membership_track
-from pcmklog.report.chart.content.resources import Subject, build_resource_tracks
-from pcmklog.report.chart.content.tracks import (
-    Anchor,
-    ArrowDraft,
-    Frame,
-    LaneDraft,
-    Period,
-    Track,
-    label,
-    stack_periods,
-)
-from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.chart.content.rows import build_membership_track, build_resource_tracks, build_unit_tracks
+from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, LaneDraft, Period, Track, label, stack_periods
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import capitalize, compose
 from pcmklog.report.narrative.types import Place
@@ -30,10 +18,13 @@ from pcmklog.report.sequences.types import BrokenOrder, Waterfall, WaterfallSequ
 from pcmklog.state.host.boots.sequence_steps import find_span
 from pcmklog.state.sequences.record import SequenceRecord, Step, list_sequences
 from pcmklog.store import Store, once
+from pcmklog.timeline.phases.daemons import find_pacemaker_start
+from pcmklog.timeline.phases.lookup import find_near_entry, index_sequences
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Subject
 from pcmklog.words import clock
 
 MAX_UNITS = 2
-ROUNDING_S = 0.001  # the report has milliseconds
 
 
 @once
@@ -74,7 +65,7 @@ def draw_broken_order(
 def list_late_steps(store: Store, sequence: SequenceRecord, broken: Sequence[BrokenOrder]) -> list[Step]:
     """Return the steps that an attempt to start needed, but that came only with the next attempt."""
     retry = index_sequences(store).find_next(sequence.node, sequence.began)
-    if not (retry and retry.kind == sequence.kind == "startup" and retry.began - sequence.ended <= NEAR_S):
+    if not (retry and retry.kind == sequence.kind == "startup" and retry.began - sequence.ended <= ALWAYS_SHOWN_S):
         return []
     missing = (order["first"] for order in broken if not sequence.find_step(order["first"]))
     return [step for name in missing if (step := retry.find_step(name))]
@@ -90,7 +81,9 @@ def _mark_late(sequence: WaterfallSequence, late: Anchor, frame: Frame) -> None:
 
 
 def _find_bar(track: Track, at: float) -> Period | None:
-    return next((one for one in track.periods if one.began - ROUNDING_S <= at <= one.ended + ROUNDING_S), None)
+    return next(
+        (one for one in track.periods if one.began - REPORT_RESOLUTION_S <= at <= one.ended + REPORT_RESOLUTION_S), None
+    )
 
 
 def _map_steps(
@@ -148,7 +141,7 @@ def draw_comparison(
     # A restart of Pacemaker alone is aligned with Pacemaker's part of the good sequence.
     shift = bad.began - (find_pacemaker_start(case.store, good)[0] if bad.layers == "pacemaker" else good.began)
     span = find_span(case.store, good)
-    own = Frame(max(frame.since - shift, span.since), min(frame.until - shift, span.until - ROUNDING_S))
+    own = Frame(max(frame.since - shift, span.since), min(frame.until - shift, span.until - REPORT_RESOLUTION_S))
     if own.since >= own.until or not frame.overlaps(bad.began, bad.began):
         return None
     lane = LaneDraft("comparison", good.node, [build_membership_track(case.store, good.node, own)])
@@ -171,7 +164,9 @@ def _is_part_of(good: SequenceRecord, period: Period, track: Track) -> bool:
     """Return whether a bar belongs to a good sequence, and not to a fault before, after or next to it."""
     if track.kind == "membership":  # the node may have lacked quorum only because of the faulty one
         return period.kind == "state"
-    is_earlier_attempt = good.kind == "startup" and track.kind != "unit" and period.ended < good.began - ROUNDING_S
+    is_earlier_attempt = (
+        good.kind == "startup" and track.kind != "unit" and period.ended < good.began - REPORT_RESOLUTION_S
+    )
     return not (period.shows_fault or is_earlier_attempt or period.kind == "planned")
 
 
@@ -179,13 +174,12 @@ def _list_counterparts(
     case: IncidentContext, node: str, failing: LaneDraft, frame: Frame, *, is_order: bool
 ) -> Iterator[Track]:
     """Yield the rows of a good startup that are to be compared with the rows of the failed one."""
-    faulty = [track for track in failing.tracks if any(period.shows_fault for period in track.periods)]
+    faulty = [track for track in failing.tracks if track.list_faults()]
     kinds = {"pacemaker" if track.kind == "daemon" else track.kind for track in faulty}
     has_unit = failing.find_track("unit") is not None
     if not (is_order and has_unit and "resource" in kinds):
         yield from (drop_details(one) for one in build_daemon_tracks(case.store, node, frame) if one.kind != "daemon")
-    units = (build_unit_track(case.store, node, names, frame, ()) for names in list_units(case, failing.node or ""))
-    yield from (track for track in units if track.periods)
+    yield from build_unit_tracks(case.store, node, list_units(case, failing.node or ""), frame)
     names = (strip_instance(name) for track in faulty if track.kind == "resource" for name in track.names)
     yield from build_resource_tracks(case.store, node, [Subject(name, (name,)) for name in names], frame)
 

@@ -3,24 +3,18 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.model import Line
-from pcmklog.report.chart.content.history import find_moved_steps
-from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Proof, Track
+from pcmklog.report.chart.content.tracks import Anchor, ChartDraft, Period, Proof, Track
 from pcmklog.report.chart.types import Bar, Chart, Point, Row
 from pcmklog.report.narrative.prose import locate
-from pcmklog.report.narrative.types import Place, Prose
+from pcmklog.report.narrative.types import Place
 from pcmklog.store import Store
+from pcmklog.timeline.phases.lookup import find_moved_steps
 from pcmklog.words import format_iso
 
 
-def serialize_chart(
-    store: Store,
-    title: Prose,
-    frame: Frame,
-    lanes: Sequence[LaneDraft],
-    bands: Iterable[Period],
-    arrows: Iterable[ArrowDraft],
-) -> Chart:
+def serialize_chart(store: Store, draft: ChartDraft) -> Chart:
     """Return a chart.  The keys of its rows are numbers, because names may have to be redacted."""
+    title, frame, lanes, bands, arrows = draft
     writer = _Writer(store, [*list_tracks(track for lane in lanes for track in lane.tracks)])
     return {
         "title": title,
@@ -77,7 +71,7 @@ class _Writer:
             "kind": track.kind,
             "title": track.title,
             "remark": track.remark,
-            "is_fault": is_part and any(period.shows_fault for period in track.periods),
+            "is_fault": is_part and bool(track.list_faults()),
             "bars": [self._write_bar(period, track) for period in track.periods],
         }
         if track.depth:

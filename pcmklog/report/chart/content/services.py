@@ -1,21 +1,19 @@
-"""The lanes of services, which show where each ran and when it was down, and the bands of the outages."""
+"""The rows of services, which show where each ran and when it was down, and the bands of the outages."""
 
 from bisect import bisect_left
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from math import inf
 from operator import attrgetter
+from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.downtimes import Downtime, IncidentDowntimes
-from pcmklog.report.chart.content.focus import Focus
-from pcmklog.report.chart.content.history import find_extent
 from pcmklog.report.chart.content.lengths import abbreviate, abbreviate_outage, compress
-from pcmklog.report.chart.content.resources import Subject, list_running
+from pcmklog.report.chart.content.rows import list_running
 from pcmklog.report.chart.content.tracks import (
-    Frame,
     LaneDraft,
     Period,
     Proof,
@@ -30,137 +28,157 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, measure_outage
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.types import Prose
-from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, date_by_request, index_services
+from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, date_by_request
 from pcmklog.store import Store
+from pcmklog.timeline.phases.lookup import find_extent, list_nodes
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Downtime, Subject, find_downtime, identify, select_downtimes
 
 MAX_LANES = 3  # further services share one
 MAX_DETAILS = 20
 MAX_PLACES = 2  # nodes that a label names
 
 
-def build_service_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
-    """Return a lane for each service.  Services with the same course share one, and so do those beyond the first."""
-    services, bystanders, frame = focus.services, focus.bystanders, focus.frame
-    subjects = [*services, *bystanders][: MAX_LANES + MAX_DETAILS]
-    tracks = (_build_track(case, subject, focus.downtimes, frame) for subject in subjects)
+class ShownOutage(NamedTuple):
+    """An outage in a chart.  The service is known to have been down `until` a time, and may still be down then."""
+
+    downtime: Downtime
+    until: float
+    proof: Proof
+    is_still_down: bool = False
+    claim: ServiceDown | None = None  # if it belongs to the incident of the chart
+
+    @property
+    def began(self) -> float:
+        """When the outage began, or else the earliest time at which it can have begun."""
+        outage = self.downtime.outage
+        return self.downtime.began if outage.earliest is None or has_exact_begin(outage) else outage.earliest
+
+
+def list_incident_outages(case: IncidentContext) -> list[ShownOutage]:
+    """Return the outages of an incident, with the same times as its text has."""
+    return [_show_in_incident(case, find_downtime(case.store, claim.outage), claim) for claim in case.report.outages]
+
+
+def _show_in_incident(case: IncidentContext, downtime: Downtime, claim: ServiceDown | None = None) -> ShownOutage:
+    outage = downtime.outage
+    # An outage that is only inferred has the line of the finding.
+    proof = next(filter(None, (downtime.proof, *case.report.headline.evidence)), None)
+    is_stopped = claim is None and outage.is_left_stopped and not (outage.is_partial or outage.unseen_on)
+    if downtime.ended is not None:
+        return ShownOutage(downtime, downtime.ended, proof, claim=claim)
+    if is_stopped or case.is_still_down(outage):
+        until = max(find_extent(case.store).until, outage.latest)
+        return ShownOutage(downtime, until, proof, is_still_down=True, claim=claim)
+    last_sign = max(filter(None, (outage.latest, outage.stopped, outage.requested, outage.fenced)))
+    return ShownOutage(downtime, last_sign, proof, claim=claim)
+
+
+def _select_outages(
+    case: IncidentContext, claimed: Sequence[ShownOutage], resources: Sequence[str], frame: Frame
+) -> list[ShownOutage]:
+    """Return the outages of some resources: first those outside the incident, and then the `claimed` ones."""
+    inside = [shown for shown in claimed if not {*resources}.isdisjoint(shown.downtime.outage.resources)]
+    members = {identify(member) for shown in inside for member in shown.downtime.outage.members}
+    downtimes = select_downtimes(case.store, resources, frame)
+    outside = (downtime for downtime in downtimes if not members.issuperset(map(identify, downtime.outage.members)))
+    return [*(_show_in_incident(case, downtime) for downtime in outside), *inside]
+
+
+def build_service_lanes(
+    case: IncidentContext, services: Sequence[Subject], bystanders: Sequence[Subject], frame: Frame
+) -> list[LaneDraft]:
+    """Return a lane for each service.  Services with the same course share a lane, and so do those beyond the first."""
+    subjects, claimed = [*services, *bystanders][: MAX_LANES + MAX_DETAILS], list_incident_outages(case)
+    tracks = (_build_track(case, subject, claimed, frame) for subject in subjects)
     groups = group_alike(track for track in tracks if track.periods)
     bystander_names = {subject.name for subject in bystanders}
     while len(groups) >= MAX_LANES and groups[-1][0].names[0] in bystander_names:
         groups.pop()
     merged = [merge_tracks(group, frame) for group in groups]
-    if len(merged) > MAX_LANES + 1 or len(services) > len(subjects):
-        shown = {name for track in merged[:MAX_LANES] for name in track.names}
-        rest = [service for service in services if service.name not in shown]
-        merged[MAX_LANES:] = [_summarize(case, focus, rest, merged[MAX_LANES:])]
     for track in merged:
-        track.remark = track.remark or ("Services" if track.names[1:] else "Service") * bool(track.names)
+        track.remark = "Services" if track.names[1:] else "Service"
+    if len(merged) > MAX_LANES + 1 or len(services) > len(subjects):
+        merged[MAX_LANES:] = [_summarize(case, services, merged, frame)]
     return [LaneDraft("service", None, [track]) for track in merged]
 
 
-def _summarize(case: IncidentContext, focus: Focus, services: Sequence[Subject], details: list[Track]) -> Track:
-    """Return the row that shows when any of some services was down.  Only an outage of the incident is red."""
-    frame = focus.frame
-    downtimes = focus.downtimes.select((name for service in services for name in service.resources), frame)
-    claims, labels = focus.downtimes.claims, label("At least one was down", "Down")
-    others = list_bands(case, (downtime for downtime in downtimes if downtime not in claims), frame)
-    own = list_bands(case, (downtime for downtime in downtimes if downtime in claims), frame)
-    periods = stack_periods(frame, (band._replace(kind="planned") for band in others), own)
-    periods = [period._replace(labels=labels) for period in periods]
-    return Track("service", [f"{len(services)} other service{'s' * (len(services) > 1)}"], periods, details=details)
+def _summarize(case: IncidentContext, services: Sequence[Subject], tracks: list[Track], frame: Frame) -> Track:
+    """Return the row for the services beyond the first tracks.  Only an outage of the incident is red."""
+    named = {name for track in tracks[:MAX_LANES] for name in track.names}
+    rest = [service for service in services if service.name not in named]
+    resources = [name for service in rest for name in service.resources]
+    outages = _select_outages(case, list_incident_outages(case), resources, frame)
+    outside = (band._replace(kind="planned") for band in list_bands((row for row in outages if not row.claim), frame))
+    periods = stack_periods(frame, outside, list_bands((row for row in outages if row.claim), frame))
+    periods = [period._replace(labels=label("At least one was down", "Down")) for period in periods]
+    title = f"{len(rest)} other service{'s' * (len(rest) > 1)}"
+    return Track("service", [title], periods, details=tracks[MAX_LANES:])
 
 
-def list_bands(case: IncidentContext, downtimes: Iterable[Downtime], frame: Frame) -> list[Period]:
+def list_bands(outages: Iterable[ShownOutage], frame: Frame) -> list[Period]:
     """Return the periods in which any of some outages lasted."""
     bands: list[Period] = []
-    for downtime in sorted(downtimes, key=lambda downtime: downtime.began):
-        outage = downtime.outage
-        began, ended = max(downtime.began, frame.since), min(_find_end(case, outage), frame.until)
+    for shown in sorted(outages, key=attrgetter("began")):
+        began, ended = max(shown.began, frame.since), min(shown.until, frame.until)
         if began > ended:
             continue
         if bands and began <= bands[-1].ended:
             bands[-1] = bands[-1]._replace(ended=max(ended, bands[-1].ended))
         else:
-            bands.append(
-                Period("fault", began, ended, (), _cite(case, downtime), is_estimate=not has_exact_begin(outage))
-            )
+            is_estimate = not has_exact_begin(shown.downtime.outage)
+            bands.append(Period("fault", began, ended, (), shown.proof, is_estimate=is_estimate))
     return bands
 
 
-def _cite(case: IncidentContext, downtime: Downtime) -> Proof:
-    """Return the line of an outage.  One that is only inferred has that of the finding."""
-    return next(filter(None, (downtime.proof, *case.report.headline.evidence)), None)
-
-
-def _find_end(case: IncidentContext, outage: Outage) -> float:
-    """Return when an outage ended, or else until when the service is known to have been down."""
-    if outage.ended is not None:
-        return outage.ended
-    if case.is_still_down(outage):
-        return max(find_extent(case.store).until, outage.latest)
-    return max(filter(None, (outage.latest, outage.stopped, outage.requested, outage.fenced)))
-
-
-def _build_track(case: IncidentContext, subject: Subject, known: IncidentDowntimes, frame: Frame) -> Track:
-    downtimes = known.select(subject.resources, frame)
-    own = {downtime: known.claims[downtime] for downtime in downtimes if downtime in known.claims}
-    doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
-    places = list_places(case.store, subject, frame)
+def _build_track(case: IncidentContext, subject: Subject, claimed: Sequence[ShownOutage], frame: Frame) -> Track:
+    outages = _select_outages(case, claimed, subject.resources, frame)
+    doubled = {strip_instance(name) for finding in case.select_findings([SECOND_COPY]) for name in finding.resources}
+    places = list_places(case.store, subject, outages, frame)
     if not doubled.isdisjoint(subject.resources):
-        places = map(_mark_second_copy, places)
-    periods = stack_periods(
-        frame,
-        _extend_places(stack_periods(frame, places), downtimes),
-        (_draw_other(case, downtime) for downtime in downtimes if downtime not in own),
-        (period for downtime, claim in own.items() for period in _draw_outage(case, downtime, claim)),
-    )
-    name = _name_row(subject, downtimes)
-    return Track("service", name_all([name]), [*_mark_recoveries(periods, own)], (subject.name,))
+        places = [*map(_mark_second_copy, places)]
+    bars = (bar for shown in outages for bar in _draw_in_incident(shown, find_extent(case.store).until))
+    periods = _mark_recoveries(stack_periods(frame, places, bars), outages)
+    # If only one member of a group was down, the row has its name, as the entries do.
+    names = {shown.downtime.outage.resource for shown in outages}
+    return Track("service", name_all([*names] if len(names) == 1 else [subject.name]), [*periods], (subject.name,))
 
 
-def _name_row(subject: Subject, downtimes: Sequence[Downtime]) -> str:
-    """Return the name of a service, or that of the only member that was down, as the entries do."""
-    names = {downtime.outage.resource for downtime in downtimes}
-    return names.pop() if len(names) == 1 else subject.name
+def list_places(store: Store, subject: Subject, outages: Iterable[ShownOutage], frame: Frame) -> list[Period]:
+    """Return where a service ran around its outages.  For a promotable service, that is where it was promoted."""
+    nodes = list_nodes(store)
+    started = [run for node in nodes for run in list_running(store, node, subject.resources, frame)]
+    promoted = [run for node in nodes for run in list_running(store, node, subject.promotable, frame, "promoted")]
+    verb = "Running on" if subject.promotable else "On"
+    places = stack_periods(frame, _combine_nodes(started, verb), _combine_nodes(promoted, "Promoted on"))
+    return [*(place for shown in outages for place in _extend_places(places, shown)), *places]
 
 
-def _extend_places(places: Sequence[Period], downtimes: Sequence[Downtime]) -> Iterator[Period]:
-    """Yield where a service ran, up to the entries of its outages.
+def _extend_places(places: Sequence[Period], shown: ShownOutage) -> Iterator[Period]:
+    """Yield the places before and after an outage, up to its entries.
 
     A service runs on for a moment after Pacemaker has requested its stop, and is back before the start is confirmed.
     """
-    for downtime in downtimes:
-        outage = downtime.outage
-        spans = [*map(date_by_request, outage.members)]
-        requested, confirmed = min(span.began for span in spans), max(coalesce(span.ended, inf) for span in spans)
-        first_later = bisect_left(places, downtime.began, key=attrgetter("began"))
-        if first_later and requested <= (before := places[first_later - 1]).ended:
-            yield before._replace(ended=downtime.began)
-        following = bisect_left(places, coalesce(outage.ended, inf), key=attrgetter("began"))
-        if downtime.up and following < len(places) and (after := places[following]).began <= confirmed:
-            yield after._replace(began=downtime.up.ts, proof=downtime.up.proofs[0])
-    yield from places
-
-
-def list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
-    """Yield where a service ran.  For a promotable one, that is where it was promoted."""
-    services = index_services(store)
-    promotable = [name for name in subject.resources if name in services and services[name].form == "promotable"]
-    nodes = [row.name for row in store.table("node")]
-    started = [one for node in nodes for one in list_running(store, node, subject.resources, frame)]
-    yield from _combine_nodes(started, "Running on" if promotable else "On")
-    promoted = [one for node in nodes for one in list_running(store, node, promotable, frame, "promoted")]
-    yield from _combine_nodes(promoted, "Promoted on")
+    outage, _, up = shown.downtime
+    spans = [*map(date_by_request, outage.members or [outage])]
+    requested, confirmed = min(span.began for span in spans), max(coalesce(span.ended, inf) for span in spans)
+    first_later = bisect_left(places, shown.began, key=attrgetter("began"))
+    if first_later and min(requested, shown.began - SAME_MOMENT_S) <= (before := places[first_later - 1]).ended:
+        yield before._replace(ended=shown.began)
+    following = bisect_left(places, shown.until, key=attrgetter("began"))
+    if up and following < len(places) and (after := places[following]).began <= confirmed:
+        yield after._replace(began=up.ts, proof=up.proofs[0])
 
 
 def _combine_nodes(periods: Sequence[Period], verb: str) -> Iterator[Period]:
     """Yield the nodes that run a service between any two changes."""
-    waiting = sorted(periods, key=lambda one: -one.began)
+    waiting = sorted(periods, key=lambda period: -period.began)
     active: list[Period] = []
-    for began, ended in pairwise(sorted({at for one in periods for at in (one.began, one.ended)})):
+    for began, ended in pairwise(sorted({at for period in periods for at in (period.began, period.ended)})):
         while waiting and waiting[-1].began <= began:
             active.append(waiting.pop())
-        if active := [one for one in active if one.ended > began]:
-            nodes = [one.node or "" for one in active]
+        if active := [period for period in active if period.ended > began]:
+            nodes = [period.node or "" for period in active]
             template = f"{verb} `<nodes>`" if len(nodes) <= MAX_PLACES else f"{verb} {len(nodes)} nodes"
             node = nodes[0] if len(nodes) == 1 else None
             labels = label(template, *(["`<nodes>`"] if node else []), nodes=nodes)
@@ -175,73 +193,89 @@ def _mark_second_copy(period: Period) -> Period:
     return period._replace(kind="waiting", labels=labels, is_fault=True)
 
 
-def _mark_recoveries(periods: Sequence[Period], claims: Mapping[Downtime, ServiceDown]) -> Iterator[Period]:
-    """Yield the periods, with a word on those that follow an outage."""
-    outages = (downtime.outage for downtime, claim in claims.items() if claim.is_of_fault)
-    ends = {outage.ended for outage in outages if outage.is_end_seen}
+def _mark_recoveries(periods: Sequence[Period], outages: Iterable[ShownOutage]) -> Iterator[Period]:
+    """Yield the periods, with a word on those that follow an outage which the fault led to."""
+    of_fault = (shown for shown in outages if shown.claim and shown.claim.is_of_fault)
+    ends = {shown.downtime.ended for shown in of_fault if shown.downtime.outage.is_end_seen}
     for period in periods:
-        is_recovery = period.kind == "state" and period.node and period.began in ends
-        recovered = label("Recovered on `<node>`", node=period.node or "") if is_recovery else []
-        yield period._replace(labels=[*recovered, *period.labels[bool(recovered) :]])
+        if period.kind == "state" and period.node and period.began in ends:
+            yield period._replace(labels=[*label("Recovered on `<node>`", node=period.node), *period.labels[1:]])
+        else:
+            yield period
+
+
+def _draw_in_incident(shown: ShownOutage, logs_end: float) -> Iterator[Period]:
+    """Yield the bars of an outage in the chart of an incident, in which only that incident's outages are red."""
+    outage = shown.downtime.outage
+    if shown.claim is None and outage.reason in FAULTS:
+        labels = label(f"{_name_loss(outage)}, but not in this incident", _name_loss(outage))
+        yield Period("planned", shown.began, shown.until, labels, shown.proof, is_estimate=not has_exact_begin(outage))
+    else:
+        yield from draw_outage(shown, logs_end)
+
+
+def draw_outage(shown: ShownOutage, logs_end: float) -> Iterator[Period]:
+    """Yield the bars of an outage.  If its beginning lies in a range, that range has a bar of its own."""
+    outage, began, proof = shown.downtime.outage, shown.began, shown.proof
+    if shown.claim is None and outage.reason not in FAULTS:
+        yield Period("planned", began, shown.until, _word_orderly_stop(shown), proof)
+        return
+    if outage.ended is None:  # the places from before the outage must not continue after it
+        yield Period(None, began, inf)
+    is_certain_afterwards = outage.ended is None or measure_outage(outage)[0] >= 1
+    if not has_exact_begin(outage) and is_certain_afterwards and began < outage.latest < shown.until:
+        yield Period("waiting", began, outage.latest, _word_range(shown), proof, is_fault=True, is_estimate=True)
+        began = outage.latest
+    is_estimate = not has_exact_begin(outage) and began != outage.latest
+    yield Period("fault", began, shown.until, _word_outage(shown), proof, is_estimate=is_estimate)
+    if outage.ended is None and not outage.is_removed:
+        yield Period("silent", shown.until, logs_end, label("The logs do not show a recovery", "Unknown"), proof)
+
+
+def _word_range(shown: ShownOutage) -> list[Prose]:
+    if shown.downtime.was_cut_off:
+        return label("Running, but possibly unreachable for clients", "Possibly unreachable")
+    if shown.downtime.outage.cause == "paused":
+        return label("Became unresponsive in this period", "Possibly unresponsive")
+    return label("Went down in this period", "Possibly down")
 
 
 def _name_loss(outage: Outage) -> str:
     if outage.cause == NO_WRITES:
         return "No writes"
-    if outage.cause == "paused" and outage.role != "promoted":
-        return "Unresponsive"
-    return "Not promoted" if outage.role == "promoted" else "Down"
+    if outage.role == "promoted":
+        return "Not promoted"
+    return "Unresponsive" if outage.cause == "paused" else "Down"
 
 
-def _draw_outage(case: IncidentContext, downtime: Downtime, claim: ServiceDown) -> Iterator[Period]:
-    """Yield an outage of the incident.  If its beginning lies in a range, that range has a bar of its own."""
-    outage, proof = downtime.outage, _cite(case, downtime)
-    began, ended = downtime.began, _find_end(case, outage)
-    if outage.ended is None:
-        yield Period(None, began, float("inf"))
-    is_range = not has_exact_begin(outage) and (outage.ended is None or measure_outage(outage)[0] >= 1)
-    if is_range and began < outage.latest < ended:
-        labels = label("Went down in this period", "Possibly down")
-        if outage.cause == "paused":
-            labels = label("Became unresponsive in this period", "Possibly unresponsive")
-        yield Period("waiting", began, outage.latest, labels, proof, is_fault=True, is_estimate=True)
-        began = outage.latest
-    is_estimate = not has_exact_begin(outage) and began != outage.latest
-    yield Period("fault", began, ended, _word_outage(case, outage, claim), proof, is_estimate=is_estimate)
-    if outage.ended is None and not outage.is_removed:
-        labels = label("The logs do not show a recovery", "Unknown")
-        yield Period("silent", ended, find_extent(case.store).until, labels, proof)
-
-
-def _word_outage(case: IncidentContext, outage: Outage, claim: ServiceDown) -> list[Prose]:
-    loss = "Possibly down" if claim.may_have_run else _name_loss(outage)
+def _word_outage(shown: ShownOutage) -> list[Prose]:
+    outage = shown.downtime.outage
+    may_have_run = shown.claim.may_have_run if shown.claim else shown.downtime.is_doubtful
+    loss = "Possibly down" if may_have_run else _name_loss(outage)
     if outage.is_partial:
         loss = f"{loss} on `<node>`"
-    if outage.ended is None:
-        if not case.is_still_down(outage):
-            return label(loss, node=outage.source)
-        lasting = f"{loss} until the end of the logs"
-        seconds = count_seconds(outage.latest, case.logs_end) if case.logs_end else 0
-        if seconds < 1:
-            return label(lasting, loss, node=outage.source)
+    texts = [loss]
+    if outage.ended is not None and (length := abbreviate_outage(outage)):
+        texts = [f"{loss} for {length}", length[0].upper() + length[1:], compress(length)]
+    elif outage.ended is not None:
+        texts = [f"{loss}, length unknown", loss]
+    elif shown.is_still_down and (seconds := count_seconds(outage.latest, shown.until)) >= 1:
         least = f"at least {abbreviate(seconds)}"
-        return label(f"{lasting}, for {least}", f"{loss} for {least}", loss, node=outage.source)
-    if length := abbreviate_outage(outage):
-        compact = compress(length)
-        return label(f"{loss} for {length}", length[0].upper() + length[1:], compact, node=outage.source)
-    return label(f"{loss}, length unknown", loss, node=outage.source)
+        texts = [f"{loss} until the end of the logs, for {least}", f"{loss} for {least}", loss]
+    elif shown.is_still_down:
+        texts = [f"{loss} until the end of the logs", loss]
+    elif shown.claim is None:  # the chart of a bundle continues this bar to the end of the logs
+        texts = [f"{loss}, and the logs do not show a recovery", loss]
+    return label(*texts, node=outage.source)
 
 
-def _draw_other(case: IncidentContext, downtime: Downtime) -> Period:
-    """Return an outage that belongs to no incident, or to another one."""
-    outage, proof = downtime.outage, _cite(case, downtime)
-    began, length = downtime.began, abbreviate_outage(outage) if outage.ended is not None else ""
-    is_stopped = outage.ended is None and outage.is_left_stopped and not (outage.is_partial or outage.unseen_on)
-    ended = find_extent(case.store).until if is_stopped else _find_end(case, outage)
-    if outage.reason in FAULTS:
-        labels = label(f"{_name_loss(outage)}, but not in this incident", _name_loss(outage))
-        return Period("planned", began, ended, labels, proof, is_estimate=not has_exact_begin(outage))
+def _word_orderly_stop(shown: ShownOutage) -> list[Prose]:
+    outage = shown.downtime.outage
     long, short = ("Orderly move", "Move") if outage.reason in MOVES else ("Orderly stop", "Stopped")
     if outage.is_removed:
         long, short = "Removed from the configuration", "Removed"
-    return Period("planned", began, ended, label(*[f"{long}, {length}"] * bool(length), long, short), proof)
+    if outage.ended is not None and (length := abbreviate_outage(outage)):
+        return label(f"{long}, {length}", long, short)
+    if outage.ended is None and not (outage.is_removed or shown.is_still_down):
+        return label(f"{long}, and the logs do not show a recovery", long, short)
+    return label(long, short)

@@ -1,12 +1,12 @@
 """The title of a chart, which says what it shows.  The headline of the incident says what happened."""
 
 from pcmklog.report.chart.content.focus import Focus
-from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import compose
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
+from pcmklog.timeline.phases.lookup import index_sequences
 
 MEMBERSHIP_RULES = ("MEM", "QRM")  # how their codes begin
 
@@ -45,7 +45,7 @@ def _name_subject(case: IncidentContext, focus: Focus) -> Prose:
         return compose("Failure of `<names>` on `<node>`", names=first.resources, node=first.node)
     if first.code.startswith(load_graph().of_stack) and first.node:
         return compose("Cluster software on `<node>`", node=first.node)
-    if any(entry.kind == "software-paused" and entry.node == first.node for entry in focus.entries):
+    if any(entry.kind == "software-paused" and entry.node == first.node for entry in case.entries):
         return compose("Pause of `<node>`", node=first.node or "")
     if first.code.startswith(MEMBERSHIP_RULES):
         return ["Membership and quorum"]

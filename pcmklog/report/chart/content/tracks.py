@@ -10,23 +10,13 @@ from pcmklog.model import Line
 from pcmklog.report.chart.types import BarKind, LaneKind, RowKind
 from pcmklog.report.narrative.prose import Value, compose
 from pcmklog.report.narrative.types import Place, Prose
+from pcmklog.timeline.phases.model import Frame
 
 Proof = int | Line | Place | None
 """An event, the address of a line, or a line that has already been looked up."""
 ALIKE_S = 2.0  # by which the times of two tracks may differ if they share a row
-SAME_MOMENT_S = 0.5
+SAME_TICK_S = 0.5  # two moments that are closer are drawn as one
 MAX_TITLE_NAMES = 3
-
-
-class Frame(NamedTuple):
-    """A time range."""
-
-    since: float
-    until: float
-
-    def overlaps(self, began: float, ended: float) -> bool:
-        """Return whether a period reaches into the range."""
-        return began <= self.until and self.since <= ended
 
 
 class Period(NamedTuple):
@@ -40,6 +30,7 @@ class Period(NamedTuple):
     node: str | None = None
     is_fault: bool = False
     is_estimate: bool = False
+    condition: str = ""  # of a node, as in `phases.toml`
 
     @property
     def shows_fault(self) -> bool:
@@ -70,10 +61,14 @@ class Track:
         """Whether it only shows that something ran."""
         return all(period.kind == "running" for period in self.periods)
 
+    def list_faults(self) -> list[Period]:
+        """Return the periods that are drawn in red."""
+        return [period for period in self.periods if period.shows_fault]
+
     def find_fault(self, at: float, slack: float) -> Period | None:
         """Return the red period that is nearest to a time, within some seconds."""
-        near = (one for one in self.periods if one.shows_fault and one.began - slack <= at <= one.ended + slack)
-        return min(near, key=lambda one: min(abs(one.began - at), abs(one.ended - at)), default=None)
+        near = (fault for fault in self.list_faults() if fault.began - slack <= at <= fault.ended + slack)
+        return min(near, key=lambda fault: min(abs(fault.began - at), abs(fault.ended - at)), default=None)
 
 
 @dataclass(eq=False)
@@ -113,6 +108,16 @@ class ArrowDraft(NamedTuple):
     target: Anchor
     labels: Sequence[Prose] = ()
     is_fault: bool = True
+
+
+class ChartDraft(NamedTuple):
+    """The draft of a chart."""
+
+    title: Prose
+    frame: Frame
+    lanes: Sequence[LaneDraft]
+    bands: Sequence[Period] = ()
+    arrows: Sequence[ArrowDraft] = ()
 
 
 def label(*templates: str, **values: Value) -> list[Prose]:
@@ -163,7 +168,7 @@ def _list_visible(
 
 
 def _continues(before: Period, after: Period) -> bool:
-    is_same = (before.kind, before.labels, before.node) == (after.kind, after.labels, after.node)
+    is_same = all(getattr(before, key) == getattr(after, key) for key in ("kind", "labels", "node", "condition"))
     is_one = after.kind in ("state", "running", "silent", "waiting") or before.proof == after.proof
     return before.ended == after.began and is_same and is_one and before.is_fault == after.is_fault
 
@@ -199,7 +204,7 @@ def _is_alike(one: Track, other: Track) -> bool:
     return all(
         (first.kind, first.labels, first.is_fault) == (second.kind, second.labels, second.is_fault)
         and max(abs(first.began - second.began), abs(first.ended - second.ended))
-        <= (SAME_MOMENT_S if first.kind == "event" else ALIKE_S)
+        <= (SAME_TICK_S if first.kind == "event" else ALIKE_S)
         for first, second in zip(one.periods, other.periods, strict=True)
     )
 

@@ -200,7 +200,7 @@ def _is_within_fault(lanes: Iterable[PlacedLane], mark: Mark) -> bool:
 def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: bool = False) -> PlacedRow | None:
     """Return the row of the bar that has the log line of a mark, or else begins or ends at its time."""
     candidates = []
-    for row in (row for lane in lanes for row in lane.rows):
+    for row in _drop_rows_of_others([row for lane in lanes for row in lane.rows], mark):
         for bar in row.bars:
             distance = min(abs(bar.began - mark.at), abs(bar.ended - mark.at))
             has_line = bool(mark.place) and bar.place == mark.place
@@ -212,10 +212,21 @@ def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: b
     return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
+def _drop_rows_of_others(rows: Sequence[PlacedRow], mark: Mark) -> list[PlacedRow]:
+    """Return the rows without those of other services.  Services that go down with their node share a time and line."""
+    named = [row for row in rows if not {*_list_names(row.title)}.isdisjoint(_list_names(mark.text))]
+    kinds = {row.kind for row in named} & {"service", "resource"}
+    return [*named, *(row for row in rows if row.kind not in kinds)] if kinds else [*rows]
+
+
 def _is_of_other_daemon(row: PlacedRow, mark: Mark) -> bool:
     """Return whether a row is that of some daemons, and the event of a mark has only other names."""
-    own, named = ([piece.text for piece in text if piece.kind == "name"] for text in (row.title, mark.text))
-    return row.kind == "daemon" and bool(named) and not any(name.endswith(tuple(own)) for name in named)
+    daemons, named = _list_names(row.title), _list_names(mark.text)
+    return row.kind == "daemon" and bool(named) and not any(name.endswith(daemons) for name in named)
+
+
+def _list_names(text: Text) -> tuple[str, ...]:
+    return tuple(piece.text for piece in text if piece.kind == "name")
 
 
 def _list_legend(lanes: Iterable[PlacedLane]) -> list[LegendEntry]:

@@ -8,23 +8,28 @@ from pcmklog.report import facts
 from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details
 from pcmklog.report.chart.content.faults import add_findings
 from pcmklog.report.chart.content.focus import parse_time
-from pcmklog.report.chart.content.host import build_host_track
-from pcmklog.report.chart.content.membership import build_membership_track, name_node
 from pcmklog.report.chart.content.orders import draw_broken_order, list_late_steps
-from pcmklog.report.chart.content.resources import build_resource_tracks
+from pcmklog.report.chart.content.rows import (
+    build_host_track,
+    build_membership_track,
+    build_resource_tracks,
+    build_unit_tracks,
+    name_node,
+)
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track
-from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Track
 from pcmklog.report.chart.sequences import steps
 from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
 from pcmklog.report.chart.types import Chart, list_rows
+from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
 from pcmklog.report.sequences.types import Waterfall, WaterfallSequence
-from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
+from pcmklog.timeline.phases.absences import select_leaves
+from pcmklog.timeline.phases.model import Frame
 
 UnitNames = Sequence[str]
 """The name of a unit, and the other names by which it is logged."""
@@ -38,7 +43,12 @@ class Failure(NamedTuple):
 
 
 def build_sequence_chart(
-    store: Store, sequence: SequenceRecord, row: Row, failure: Failure | None, units: Sequence[UnitNames]
+    store: Store,
+    tables: StepTables,
+    sequence: SequenceRecord,
+    row: Row,
+    failure: Failure | None,
+    units: Sequence[UnitNames],
 ) -> Chart | None:
     """Return the chart of a sequence and its `row` in the report; None if there is nothing to draw.
 
@@ -57,24 +67,23 @@ def build_sequence_chart(
     arrow = None
     if failure or facts.is_faulty_sequence(row):
         arrow = draw_broken_order(store, cast("WaterfallSequence", marked), broken, lane, frame)
-        in_order = {step for order in broken for step in (order["first"], order["then"])}
-        steps.add_faulty_steps(lane, marked, in_order, frame)
+        steps.add_faulty_steps(lane, tables.fill_column(sequence), arrow, frame)
     else:
-        clear_quorum_faults(store, lane.tracks[0], frame)
+        _calm_membership(store, lane.tracks[0], frame)
     if not any(track.periods for track in list_tracks(lane.tracks)):
         return None
     _sort_tree(lane, sequence)
     title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
-    chart = serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else [])
+    chart = serialize_chart(store, ChartDraft(title, frame, [lane], arrows=[arrow] if arrow else []))
     for own in list_rows(chart["lanes"][0]["rows"][1:]):
         own["has_side_labels"] = True  # so that even the shortest start or stop has a label
     return chart
 
 
-def clear_quorum_faults(store: Store, membership: Track, frame: Frame) -> None:
+def _calm_membership(store: Store, membership: Track, frame: Frame) -> None:
     """Draw a loss of quorum without red, because an orderly stop leads to it.  A node that was lost stays red."""
-    absences = (one for one in read_absences(store) if one.node in membership.names and not one.is_planned)
-    if not any(frame.since <= one.left <= frame.until for one in absences):
+    absences = (leave.absence for leave in select_leaves(store, membership.names[0], frame))
+    if not any(frame.since <= absence.left and not absence.is_planned for absence in absences):
         membership.periods = [period._replace(is_fault=False) for period in membership.periods]
 
 
@@ -88,14 +97,12 @@ def _list_tracks(
 ) -> Iterator[Track]:
     node = sequence.node
     yield replace(build_membership_track(store, node, frame), remark=sequence.name)
-    host = build_host_track(store, node, frame, [])
+    host = build_host_track(store, node, frame)
     steps.add_host_steps(host, row)
-    off = [period for period in host.periods if period.kind == "silent"]
     if host.details or any(period.kind not in ("running", "silent") for period in host.periods):
         yield host
     yield from _expand_tree(build_daemon_tracks(store, node, frame))
-    tracks = (build_unit_track(store, node, names, frame, off) for names in units)
-    yield from (track for track in tracks if track.periods)
+    yield from build_unit_tracks(store, node, units, frame, host)
     yield from build_resource_tracks(store, node, list_subjects(store, node, frame), frame)
 
 

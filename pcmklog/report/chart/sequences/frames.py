@@ -2,28 +2,18 @@
 
 from collections.abc import Iterable
 
-from pcmklog.report.chart.content.focus import map_services
-from pcmklog.report.chart.content.history import SpanIndex
-from pcmklog.report.chart.content.resources import Subject
-from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.state.host.boots.sequence_steps import find_span
-from pcmklog.state.resources.operation_spans import list_operation_spans
-from pcmklog.state.resources.operations import CHANGING_TASKS
 from pcmklog.state.sequences.record import SequenceRecord
-from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Subject, map_services
+from pcmklog.timeline.phases.resources import list_notable_operations, select_operations
 
-MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.04, 0.25, 5.0
+MARGIN, MIN_SEQUENCE_MARGIN_S, MAX_SEQUENCE_MARGIN_S = 0.04, 0.25, 5.0
 LABEL_ROOM = 2.5  # times the margin, after the last step
 MIN_COARSE_S = 8.0  # on a shorter axis, the ticks would have fractions that a log of whole seconds lacks
-MAX_PAUSE_S = 10.0  # between two operations that still belong to a startup
+OPERATION_GAP_S = 10.0  # between two operations that still belong to a startup
 MAX_SUBJECTS = 12
-
-
-@once
-def _index_operations(store: Store) -> SpanIndex[OperationSpan]:
-    spans = (one for one in list_operation_spans(store) if one.task in CHANGING_TASKS or one.outcome == "failed")
-    return SpanIndex(spans, lambda one: (one.node, one.first, one.last))
 
 
 def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]) -> Frame:
@@ -31,10 +21,10 @@ def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float])
     known = [sequence.began, sequence.ended, *times]
     since, until = min(known), max(known)
     if sequence.kind == "startup":
-        for span in _index_operations(store).select(sequence.node, Frame(since, find_span(store, sequence).until)):
-            if span.task != "stop" and span.first <= until + MAX_PAUSE_S:
+        for span in select_operations(store, sequence.node, Frame(since, find_span(store, sequence).until)):
+            if span.task != "stop" and span.first <= until + OPERATION_GAP_S:
                 until = max(until, min(span.last, sequence.latest))
-    margin = min(max((until - since) * MARGIN, MIN_MARGIN_S), MAX_MARGIN_S)
+    margin = min(max((until - since) * MARGIN, MIN_SEQUENCE_MARGIN_S), MAX_SEQUENCE_MARGIN_S)
     if not any(step.digits for step in sequence.steps):
         margin = max(margin, (MIN_COARSE_S - (until - since)) / (1 + LABEL_ROOM))
     return Frame(since - margin, until + margin * LABEL_ROOM)
@@ -42,7 +32,7 @@ def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float])
 
 @once
 def _list_failed(store: Store) -> set[str]:
-    return {span.name for span in list_operation_spans(store) if span.outcome == "failed"}
+    return {span.name for span in list_notable_operations(store) if span.outcome == "failed"}
 
 
 def list_subjects(store: Store, node: str, frame: Frame) -> list[Subject]:
@@ -52,7 +42,7 @@ def list_subjects(store: Store, node: str, frame: Frame) -> list[Subject]:
     """
     services, failed = map_services(store), _list_failed(store)
     subjects = []
-    for span in sorted(_index_operations(store).select(node, frame), key=lambda span: span.outcome != "failed"):
+    for span in sorted(select_operations(store, node, frame), key=lambda span: span.outcome != "failed"):
         service = services.get(span.name)
         if service and failed.isdisjoint(service.resources):
             subjects.append(service)

@@ -1,20 +1,23 @@
 """Add the steps of a sequence to its lane: those of the host, those of the daemons, and those that went wrong."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
+from pcmklog.database.rows import coalesce
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report import facts
 from pcmklog.report.chart.content.faults import SAME_FAULT_S
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
-from pcmklog.report.chart.content.tracks import SAME_MOMENT_S, Frame, LaneDraft, Period, Track, label, stack_periods
+from pcmklog.report.chart.content.tracks import SAME_TICK_S, ArrowDraft, LaneDraft, Period, Track, label, stack_periods
+from pcmklog.report.data.step_table.column import Cell, Column, Mark
+from pcmklog.report.data.step_table.layout import join_phrases
 from pcmklog.report.facts import Row
+from pcmklog.report.narrative.prose import compose
 from pcmklog.report.narrative.types import Place
-from pcmklog.report.sequences.comparison import StepCell, compare_sequences
-from pcmklog.report.sequences.timing import build_timed_sequence
 from pcmklog.state.sequences.model import ENDED, STOPPING
 from pcmklog.state.sequences.record import SequenceRecord, Step
+from pcmklog.timeline.phases.model import Frame
 
 WAITS_FOR_DC, JOINED = "controller waits for a DC", "joined"
 OF_RESOURCES = ("first resource started", "last resource stopped")  # the rows of the resources show these
@@ -53,7 +56,7 @@ def add_daemon_steps(tracks: Sequence[Track], sequence: SequenceRecord, frame: F
 
 def _covers(phase: Period, other: Period) -> bool:
     """Return whether a phase replaces the start or stop that the daemon's run shows at about that time."""
-    is_near = phase.began - SAME_MOMENT_S <= other.began <= other.ended <= phase.ended + SAME_MOMENT_S
+    is_near = phase.began - SAME_TICK_S <= other.began <= other.ended <= phase.ended + SAME_TICK_S
     return is_near and other.kind == phase.kind and not other.shows_fault
 
 
@@ -77,36 +80,35 @@ def _draw_phase(first: Step, last: Step, sequence: SequenceRecord, *texts: str) 
     return Period("operation", first.ts, first.ts + seconds, label(*timed, *texts), first.event, sequence.node)
 
 
-def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame: Frame) -> None:
-    """Add a row for each step that failed or came late, unless a red bar or a broken order shows that already."""
-    table = compare_sequences([build_timed_sequence(row)])
-    faults = {fault["step"]: fault for fault in reversed(row["faults"])}
-    marked = [(step, cell) for step, (cell,) in table.rows if cell.mood == "bad" and step not in in_order]
-    periods = ((step, _draw_fault(row, cell, faults.get(step))) for step, cell in marked)
-    for step, period in [(step, one) for step, one in periods if not _is_shown(lane, one)][:MAX_FAULT_ROWS]:
-        _add_row(lane, _name_step(step), period, frame)
+def add_faulty_steps(lane: LaneDraft, column: Column, broken: ArrowDraft | None, frame: Frame) -> None:
+    """Add a row for each fault in a column of the step table, unless a red bar or a `broken` order shows it already."""
+    in_order = (broken.source.at, broken.target.at) if broken else ()
+    rows = []
+    for title, mark in column.list_marked():
+        period = _draw_fault(column, column.cells[title], mark)
+        is_in_order = any(abs(at - period.ended) <= SAME_FAULT_S for at in in_order)
+        if frame.overlaps(period.began, period.ended) and not (is_in_order or _is_shown(lane, period)):
+            rows.append(Track("unit", compose(title.template, subject=title.subject), stack_periods(frame, [period])))
+    for row in rows[:MAX_FAULT_ROWS]:
+        lane.add_track(row)
 
 
-def _add_row(lane: LaneDraft, title: str, period: Period, frame: Frame) -> None:
-    lane.add_track(Track("unit", [title], stack_periods(frame, [period])))
-
-
-def _draw_fault(row: Row, cell: StepCell, fault: Row | None) -> Period:
+def _draw_fault(column: Column, cell: Cell, mark: Mark) -> Period:
     """Return the moment at which a step failed, or the time for which the node waited for it."""
-    line = (cell.row or fault or {}).get("evidence")
-    period = Period("event", 0, 0, [[facts.capitalize_sentence(cell.words)]], _locate(line), row["node"], is_fault=True)
-    if cell.row is None:
-        ended = parse_time((fault or {}).get("at") or row["ended"])
-        began = min(parse_time(row["began"]), ended)
-    else:
-        ended = parse_time(cell.row["at"])
-        is_slow = any(one["kind"] == "slow" and one["step"] == cell.row["step"] for one in row["deviations"])
-        began = ended - (cell.gap or 0.0) if is_slow or cell.words == "late" else ended
-    return period._replace(kind="waiting" if began < ended else "event", began=began, ended=ended)
+    sequence = column.sequence
+    words = join_phrases((), cell.words) or ["not logged by then" if cell.at is None else "failed"]
+    ended = coalesce(cell.at, cell.awaited_until, mark.at)
+    began = ended
+    if cell.awaited_until is not None:  # the wait began with the last milestone that was reached
+        reached = (other.at for other in column.cells.values() if other.at is not None and not other.mark)
+        began = max((at for at in reached if at <= ended), default=min(sequence.began, ended))
+    finding_line = next(iter(mark.finding.evidence), None) if mark.finding else None
+    proof = coalesce(cell.proof, mark.proof, finding_line)
+    return Period("waiting" if began < ended else "event", began, ended, [words], proof, sequence.node, is_fault=True)
 
 
 def _is_shown(lane: LaneDraft, period: Period) -> bool:
     """Return whether a row has a red bar at the moment of a fault, or a red wait that ends with it."""
     tracks = (track for track in list_tracks(lane.tracks) if track.kind != "membership")
-    faults = filter(None, (track.find_fault(period.ended - SAME_MOMENT_S, SAME_FAULT_S) for track in tracks))
+    faults = filter(None, (track.find_fault(period.ended - SAME_TICK_S, SAME_FAULT_S) for track in tracks))
     return any(period.is_moment or fault.kind == "waiting" for fault in faults)

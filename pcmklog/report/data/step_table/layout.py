@@ -146,7 +146,7 @@ class RowWriter:
             reported = format_offset(self._find_origin(group[0]).measure(first.reported))
             times.append(f" by its own message, but systemd reported it as started at {reported}")
         phrases = [times] if times else []
-        text = _join_phrases(phrases, first.words) or ([str(first.absence)] if first.absence else [])
+        text = join_phrases(phrases, first.words) or ([str(first.absence)] if first.absence else [])
         return {
             "text": merge_text([FAULT * is_fault, *text]),
             "at": format_iso(first.at),
@@ -185,7 +185,7 @@ class RowWriter:
         return wording.format_timestamp(format_iso(at), self._day).partition(".")[0]
 
 
-def _join_phrases(times: Sequence[Prose], words: Sequence[Prose]) -> Prose:
+def join_phrases(times: Sequence[Prose], words: Sequence[Prose]) -> Prose:
     """Return the phrases of a cell as one text.  "And" joins the last two of its `words`."""
     joined: Prose = []
     for place, phrase in enumerate([*times, *words]):

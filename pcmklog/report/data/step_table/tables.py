@@ -90,8 +90,12 @@ class StepTables:
 
     def list_side_by_side(self, sequences: Sequence[SequenceRecord], *, merges: bool = True) -> StepTable:
         """Return some sequences of one kind, without a first difference.  The first one is never merged."""
-        columns = [self._fill(one, (), is_faulty=self.is_faulty(one)) for one in sequences]
+        columns = [*map(self.fill_column, sequences)]
         return self._lay_out(columns, (), is_explained=False, merges=merges)
+
+    def fill_column(self, sequence: SequenceRecord) -> Column:
+        """Return the milestones and the faults of one sequence, without its resources and units."""
+        return self._fill(sequence, (), is_faulty=self.is_faulty(sequence))
 
     def _fill(
         self,
