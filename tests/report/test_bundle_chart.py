@@ -61,7 +61,7 @@ def test_a_service_shows_its_outage_and_where_it_ran_before_and_after():
     bars = sorted((bar for bar in row["bars"] if "entry" not in bar), key=lambda bar: bar["began"])
     assert [(bar["kind"], spell_prose(bar["labels"][0])) for bar in bars] == [
         ("state", "On pcmk-3"),
-        ("fault", "Down, up to 3 s"),
+        ("fault", "Down for up to 3 s"),
         ("state", "On pcmk-1"),
     ]
     assert [bars[1]["began"], bars[1]["ended"]] == [bar["began"] for bar in row["bars"] if "entry" in bar][-2:]

@@ -17,7 +17,7 @@ from pcmklog.timeline.phases.lookup import find_extent, find_near_entry, find_ne
 from pcmklog.timeline.phases.model import Frame, Phase
 
 BOOT_SIGNS_S = 30.0  # by which two signs of one boot may differ
-LATE_LOG_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
+LATE_LOG_START_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
 LAST_EVENT = "select max(id) as id from event where node = ? and ts = ?"
 
 
@@ -56,7 +56,7 @@ def list_missing_logs(store: Store, node: str) -> Iterator[Frame]:
     """Yield the time ranges for which the logs of a node are known to be missing."""
     coverage = find_coverage(store)
     first, _ = coverage.find_extent(node) or (inf, inf)
-    yield Frame(-inf, first - LATE_LOG_S)
+    yield Frame(-inf, first - LATE_LOG_START_S)
     yield from (Frame(gap.began, gap.until) for gap in coverage.list_gaps(node))
 
 

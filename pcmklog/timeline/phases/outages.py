@@ -32,9 +32,8 @@ class Downtime(NamedTuple):
 
     @property
     def began(self) -> float:
-        """When the outage began.  Only an incident's cause can date it better than by the second of its entry."""
-        is_dated_by_entry = self.down is not None and 0 <= self.down.ts - self.outage.began <= ROUNDING_S
-        return self.down.ts if self.down and is_dated_by_entry else self.outage.began
+        """When the outage began, which can be an estimate."""
+        return self.down.ts if self.down else self.outage.began
 
     @property
     def ended(self) -> float | None:
@@ -89,8 +88,10 @@ def find_downtime(store: Store, outage: Outage) -> Downtime:
     first = outage.members[0] if outage.members else outage
     for downtime in select_downtimes(store, [first.resource], Frame(first.began, coalesce(first.ended, inf))):
         if identify(first) in map(identify, downtime.outage.members):
-            has_same_end = downtime.outage.ended == outage.ended
-            return Downtime(outage, downtime.down, downtime.up if has_same_end else None)
+            known, down, up = downtime
+            if down and known.began != outage.began:
+                down = down._replace(ts=outage.began)
+            return Downtime(outage, down, up if known.ended == outage.ended else None)
     return Downtime(outage, None, None)
 
 
