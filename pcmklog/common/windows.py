@@ -113,8 +113,8 @@ LEFT_DOWN_S = 30.0
 
 # Resources and their operations
 
-OPERATION_S = 120.0
-"""An ordinary operation has its result within this time, which is above the timeouts that most agents advise."""
+OPERATION_S = 130.0
+"""An ordinary operation has its result within this time, even if it runs into a timeout of two minutes."""
 
 SLOW_OPERATION_S = 900.0
 """A slow operation, such as the start or promotion of a database, has its result within this time."""

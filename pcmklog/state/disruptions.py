@@ -37,7 +37,7 @@ from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Store, once
 
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none
-HEALTHY_S = 20.0  # a fault that comes back sooner after a recovery is the same
+STABLE_CLUSTER_S = 20.0  # a fault that comes back sooner after the cluster has recovered is the same fault
 STANDING_OUTAGE_S, STANDING_ABSENCE_S = 86400.0, 1800.0  # after so long, a harm that lasts is the normal state
 MAX_REPEATS = 20  # a fault that comes back more often in one series is one fault: it never stayed away
 ESSENTIAL_ROLES = ("messaging", "mcp", "controller")  # without one of these a node takes no part
@@ -248,7 +248,7 @@ def find_disruptions(store: Store) -> Disruptions:
 def split_episodes(store: Store, events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[DatedEvent]]]:
     """Yield what `group_episodes` does, with a new episode wherever the cluster had recovered."""
     for node, series in group_episodes(events, gap):
-        for episode in find_disruptions(store).split_repeats(series, attrgetter("ts"), HEALTHY_S):
+        for episode in find_disruptions(store).split_repeats(series, attrgetter("ts"), STABLE_CLUSTER_S):
             yield node, episode
 
 

@@ -13,7 +13,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.times import is_after
-from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, REACTION_S, ROUNDING_S
 from pcmklog.database.near import has_time_between
 from pcmklog.state.config.changes import WORD, Change, read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
@@ -41,7 +41,6 @@ from pcmklog.store import Store, once
 
 MAX_EXAMINED = 20
 """The commands of so many interruptions of services, and of nodes, are sought: the latest."""
-REACTION_S = 3.0  # from a change of the CIB to the first stop
 FIRST_START_S = 300.0  # from the first start of a clone to that of the services on top of it
 
 Order = Activity | Change | Restart | WorkStep

@@ -25,6 +25,7 @@ from pcmklog.cli.watch.losses import LossStage
 from pcmklog.cli.watch.recent import RecentLines
 from pcmklog.cli.watch.schedule import DIAGNOSIS_CREDIT_S, AnalysisSchedule, CpuBudget
 from pcmklog.cli.watch.sources import LogSource, WatchConfig
+from pcmklog.common.windows import FENCING_RESULT_S
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.model import PcmklogError
 from pcmklog.query.key_options import list_message_folders
@@ -34,7 +35,6 @@ MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
 MAX_THROTTLED_BYTES = 2 * MAX_RECENT_BYTES  # ... while CPU time is short
 TRIMMED_BYTES = MAX_RECENT_BYTES * 2 // 3  # what is left of them: trimming costs an analysis, so it has to be rare
 BACKLOG_FACTOR = 4  # times the room that lines take which could not be looked at yet
-RESULT_WAIT_S = 120.0  # for which the result of a fencing is awaited
 OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
 
 
@@ -195,7 +195,7 @@ class Watcher:
         now = time()
         losses = (detected.loss for seen in found for detected in seen.losses)
         self._schedule.awaits_result = any(
-            loss.stage is LossStage.FENCING and now - loss.at < RESULT_WAIT_S for loss in losses
+            loss.stage is LossStage.FENCING and now - loss.at < FENCING_RESULT_S for loss in losses
         )
         self._again = min((seen.due for seen in found if seen.due > now), default=inf)
         return [seen for seen in found if seen.due <= now]

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
-from pcmklog.common.windows import DAY_S
+from pcmklog.common.windows import CIB_COMMAND_S, DAY_S
 from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
 from pcmklog.incidents.comparisons.changes.background import list_background
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, Record, list_later_candidates
@@ -29,7 +29,6 @@ from pcmklog.store import Store
 
 BASE_SCORE = 2.5  # is added to the points of a change, so that its score is comparable to those of the other lists
 SELDOM_S = 6 * 3600.0  # between the runs of a job that does not meet a fault by chance
-TYPING_S = 15.0  # from a command to its change of the CIB, which then stands for both
 
 
 def list_changed(store: Store, focus: Focus, relations: Relations, lines: Candidates, criteria: Criteria) -> list[Lead]:
@@ -56,12 +55,12 @@ def _gather_candidates(store: Store, focus: Focus, relations: Relations, criteri
     usual = [one for one in (*criteria.candidates, *later) if not isinstance(one.record, Change)]
     background = list_background(store, focus, relations, usual)
     updates = (one.record for one in background if isinstance(one.record, Change))
-    typed = {(update.node, FOLDER.sub("", update.command), update.ts // TYPING_S) for update in updates}
+    typed = {(update.node, FOLDER.sub("", update.command), update.ts // CIB_COMMAND_S) for update in updates}
 
     def has_update(record: Record) -> bool:
         if not isinstance(record, Activity):
             return False
-        return any((record.node, record.subject, record.ts // TYPING_S + step) in typed for step in (0, 1))
+        return any((record.node, record.subject, record.ts // CIB_COMMAND_S + step) in typed for step in (0, 1))
 
     distinct = {(one.change.proof, one.change.act): one for one in (*usual, *background) if not has_update(one.record)}
     return [*distinct.values()]

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
+from pcmklog.common.windows import BASELINE_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.changes.needs import Relations
 from pcmklog.incidents.comparisons.comparison import Comparison, GoodRun, OtherVersion
 from pcmklog.incidents.comparisons.last_lines import pair_other_values, read_failed_run, read_run, select_last_lines
@@ -19,7 +19,6 @@ from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 
-RUNNING_S = 900.0  # before a failure, in which a running service shows what it usually logs
 MAX_VALUES, MAX_VERSIONS, MAX_UNITS = 2, 3, 2
 DISTRIBUTION = "distribution"
 PLATFORM = ("pacemaker", "corosync", "resource-agents", "kernel")
@@ -74,8 +73,8 @@ def _find_good_run(store: Store, subject: Subject, comparison: Comparison) -> Go
 def _find_running_time(subject: Subject, comparison: Comparison) -> GoodRun | None:
     """Return the time in which a service ran before the lines that count as those of its failed monitor."""
     node, success = subject.finding.node or "", comparison.success
-    started = success.at if success and success.node == node else subject.since - RUNNING_S
-    began = max(started - ROUNDING_S, subject.since - RUNNING_S)
+    started = success.at if success and success.node == node else subject.since - BASELINE_S
+    began = max(started - ROUNDING_S, subject.since - BASELINE_S)
     return GoodRun(node, began, subject.since, "") if started < subject.since else None
 
 
@@ -85,7 +84,7 @@ def _find_good_startup(store: Store, subject: Subject) -> GoodRun | None:
     startups = [row for row in store.table("sequence") if row.kind == "startup" and row.began is not None]
     own = [row for row in startups if row.node == node and row.began <= at + ROUNDING_S]
     if not own or max(own, key=lambda row: row.began).outcome == "complete":
-        return GoodRun(node, subject.since - RUNNING_S, subject.since, "")
+        return GoodRun(node, subject.since - BASELINE_S, subject.since, "")
     complete = [row for row in startups if row.outcome == "complete" and row.ended is not None]
     best = min(complete, key=lambda row: (row.began > at, row.node != node, abs(row.began - at)), default=None)
     return GoodRun(best.node, best.began, best.ended, "startup") if best else None

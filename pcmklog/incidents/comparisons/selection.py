@@ -3,7 +3,7 @@
 from collections.abc import Container, Iterator, Sequence
 from itertools import islice
 
-from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
+from pcmklog.common.windows import CIB_COMMAND_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.comparison import Comparison
 from pcmklog.incidents.comparisons.last_lines import only_repeats_result
@@ -19,7 +19,6 @@ from pcmklog.state.host.logs.lines import LogLine
 
 MAX_CHANGES, MAX_DIFFERENCES, MAX_NEW_LINES = 3, 2, 3
 LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0  # points
-TYPING_S = 15.0  # from a command to its change of the CIB
 NEAR_BEFORE_S, NEAR_AFTER_S = 60.0, 30.0  # around a failure, in which a line needs no name in common with the failure
 
 
@@ -47,7 +46,7 @@ def _precedes_failure(lead: Lead, comparison: Comparison) -> bool:
 
 
 def _is_trigger(lead: Lead, triggers: Sequence[float]) -> bool:
-    delay_s = TYPING_S if isinstance(lead.subject, Change) else 0.0
+    delay_s = CIB_COMMAND_S if isinstance(lead.subject, Change) else 0.0
     return lead.at is not None and any(0.0 <= lead.at - at <= delay_s for at in triggers)
 
 

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import is_at_or_after
-from pcmklog.common.windows import LONGEST_SEARCH_S, OUTPUT_DELAY_S, ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import BASELINE_S, LONGEST_SEARCH_S, OUTPUT_DELAY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.failures.agent_lines import is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, load_vocabulary, read_tied_range
 from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, is_failed_launch, is_unrun_command
@@ -41,7 +41,6 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.store import Store
 
-QUIET_S = 900.0
 JITTER_S = 0.005  # by which two programs that log with fractions of a second may overtake each other
 MONITOR_PAUSE_S = 3.0  # the least time without a line between two runs of a recurring monitor
 MAX_OUTPUT = 400
@@ -370,7 +369,7 @@ class Concern:
     def _list_quiet(self) -> Iterator[LogLine]:
         """Yield the lines of the time before, if no fault was there, and those of the peers of a daemon or a node."""
         store, subject, node = self._store, self.subject, self._finding.node
-        since = subject.since - QUIET_S
+        since = subject.since - BASELINE_S
         before = max(subject.since, min(subject.since + SAME_MOMENT_S, subject.finding.at))
         if not any(since <= at < before for at in self._troubled):  # else the fault may have been there already
             yield from read_lines(store, node, since, subject.since)

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import REBOOT_S
+from pcmklog.common.windows import REBOOT_S, SAME_LOSS_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
@@ -31,7 +31,6 @@ from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
-SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
 JOIN_S = 20.0  # from a boot to the new membership
 SERVICE_TO_PACEMAKER_STOP_S = 60.0  # from the stop of a service to that of Pacemaker
 FAILED_PACEMAKER = ("broken pacemaker", "no pacemaker", "stopped")

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import MONITOR_DELAY_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.incidents.incident import Incident
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.redundancy import list_lone_primaries
-from pcmklog.state.replication.signs import NOTICING_S
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
@@ -35,8 +35,10 @@ def list_database_claims(store: Store, incident: Incident, names: set[str]) -> I
     names = names | {row.resource for row in incident.outages}
     told: set[str] = set()
     for alone in list_lone_primaries(store):
-        is_hit = alone.resource in names or any(abs(one.left - alone.since) <= NOTICING_S for one in incident.absences)
-        is_during = incident.began - NOTICING_S <= alone.since <= (incident.ended or inf) + MIN_SOLE_COPY_S
+        is_hit = alone.resource in names or any(
+            abs(one.left - alone.since) <= MONITOR_DELAY_S for one in incident.absences
+        )
+        is_during = incident.began - MONITOR_DELAY_S <= alone.since <= (incident.ended or inf) + MIN_SOLE_COPY_S
         is_long = (alone.until or inf) - max(alone.since, incident.began) >= MIN_SOLE_COPY_S
         if is_hit and is_during and is_long and alone.resource not in told:
             told.add(alone.resource)

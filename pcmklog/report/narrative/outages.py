@@ -6,7 +6,7 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.common.times import are_near, require_time
-from pcmklog.common.windows import FAILBACK_S
+from pcmklog.common.windows import FAILBACK_S, OPERATION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
@@ -51,7 +51,6 @@ REASONS = {
     "recovery": "Pacemaker stopped the service on `<node>` as part of a recovery",
 }
 """The sentence for a cause of an outage, where no failure or event of its node explains it.  There is no default."""
-FAILURE_S = 130.0  # by which the begin of a failed operation may precede the outage; above the usual timeouts
 
 
 def list_outage_lines(case: IncidentContext) -> list[OutageLine]:
@@ -162,7 +161,7 @@ def list_failures(case: IncidentContext, claims: Sequence[ServiceDown]) -> list[
     names = {name for claim in claims for name in claim.outage.resources}
     earlier = (one.outage.ended for one in case.report.outages if names.intersection(one.outage.resources))
     previous = max((ended for ended in earlier if ended and ended <= row.began), default=-inf)
-    since, until = max(row.began - FAILURE_S, previous - 1), coalesce(row.ended, inf)
+    since, until = max(row.began - OPERATION_S, previous - 1), coalesce(row.ended, inf)
     failed = [finding for finding in case.report.findings if finding.operation and finding.severity != "info"]
     during = [one for one in failed if one.at and one.at <= until and since <= max(one.at, coalesce(one.until, -inf))]
     own = [finding for finding in during if names.intersection(map(strip_instance, finding.resources))]

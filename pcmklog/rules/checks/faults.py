@@ -6,6 +6,7 @@ from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.common.times import is_after, unknown_first
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 
 REPEATED_WITHIN_S = 120
 """sbd and corosync-qdevice try again every few seconds and log each failure, but not always the success."""
-AT_ONCE_S = 2  # between the words of an agent and the result of its operation
 DISK_REPEATED = ("sbd.disk_failed", "sbd.servant_outdated", "sbd.majority_lost")
 DISK_FINAL = ("sbd.start_failed", "sbd.servant_given_up")
 DISK_BACK = ("sbd.servant_healthy", "sbd.monitoring")
@@ -138,7 +138,7 @@ def _read_logs(
         one for one in find_failures(store) if one.sure and one.is_time_read and one.task in ("start", "monitor")
     ):
         name = strip_instance(one.rsc)
-        is_after_agent = one.ts is not None and said.has(one.node, one.ts - AT_ONCE_S, one.ts + AT_ONCE_S)
+        is_after_agent = one.ts is not None and said.has(one.node, one.ts - OUTPUT_DELAY_S, one.ts + OUTPUT_DELAY_S)
         if is_wanted(name) or (is_after_agent and placement is None):
             named.add(one.node if is_after_agent else "")
             text = f"the {one.task} of {name} failed on {one.node}{f' {one.when}' if one.ts else ''}; {STILL}"

@@ -27,6 +27,7 @@ from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import measure_gap
+from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
@@ -46,7 +47,6 @@ REFUSALS = (
     "quorum.config_error",
     "cman.config_error",
 )
-ATTEMPT = 3.0  # seconds in which one attempt to start says all that it has to say
 STATUS = {
     "8": "an error in its main configuration",
     "7": "it could not read its key or set up its log",
@@ -135,11 +135,11 @@ def _attempts(store: Store) -> Iterator[list[Event]]:
         if event.kind == "corosync.failed" and event.fields.get("status") not in STATUS:
             continue
         group = open_ones.get(event.node)
-        if group and measure_gap(group[0].ts, event.ts) <= ATTEMPT and event.kind == "corosync.failed":
+        if group and measure_gap(group[0].ts, event.ts) <= SAME_ATTEMPT_S and event.kind == "corosync.failed":
             group.append(event)
             yield from _own(open_ones.pop(event.node))
             continue
-        if group and measure_gap(group[0].ts, event.ts) <= ATTEMPT:
+        if group and measure_gap(group[0].ts, event.ts) <= SAME_ATTEMPT_S:
             group.append(event)
             continue
         if group:

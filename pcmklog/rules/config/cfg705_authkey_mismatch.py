@@ -32,7 +32,7 @@ from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
+from pcmklog.state.disruptions import STABLE_CLUSTER_S, find_disruptions
 from pcmklog.state.membership.unreadable_packets import IS_NOT_OF_OTHER_VERSION
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
@@ -81,7 +81,7 @@ def authkey_mismatch(store: Store) -> Iterator[Finding]:
     files = (row for row in store.sources if _is_corosync_key(row.path))
     for row in sort_rows((row for row in files if row.node is not None and row.digest), "node", "id"):
         keys.setdefault(row.node, row)
-    series = find_disruptions(store).split_repeats([row.ts for row in store.rows(SECONDS)], float, HEALTHY_S)
+    series = find_disruptions(store).split_repeats([row.ts for row in store.rows(SECONDS)], float, STABLE_CLUSTER_S)
     for since, until in pairwise((-inf, *(seconds[0] for seconds in series[1:]), inf)):
         # The files are those of the end, and say nothing about a mismatch that was mended before.
         yield from _report(store, store.rows(UNREAD, since, until), keys if until == inf else {})

@@ -27,7 +27,7 @@ from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED
 from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import add_recovery
-from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
+from pcmklog.state.disruptions import STABLE_CLUSTER_S, find_disruptions
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, shorten_at_word, times
@@ -91,7 +91,7 @@ def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: 
         by_excuse.setdefault(excuse, []).append(_Line(event, fields, node))
     for excuse, lines in by_excuse.items():
         split = find_disruptions(store).split_repeats
-        parts = (split(series, lambda line: line.event.ts, HEALTHY_S) for series in _group_episodes(lines))
+        parts = (split(series, lambda line: line.event.ts, STABLE_CLUSTER_S) for series in _group_episodes(lines))
         for episode in chain.from_iterable(parts):
             is_sporadic = _largest_burst(episode) < entry.min_burst
             severity = "info" if is_sporadic or _is_routine(store, entry, episode) else _severity(entry, episode)

@@ -12,7 +12,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.events import report_entry, select_entries
-from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
+from pcmklog.state.disruptions import STABLE_CLUSTER_S, find_disruptions
 from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.nodes.daemon_ends import DaemonEnd, list_daemon_ends
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -89,7 +89,11 @@ def report_ends(store: Store, ends: Sequence[DaemonEnd], title: str) -> Finding:
 
 
 def split_series[Item: Dated](
-    store: Store, items: Iterable[Item], gap_s: float, key: Callable[[Item], Hashable], healthy_s: float = HEALTHY_S
+    store: Store,
+    items: Iterable[Item],
+    gap_s: float,
+    key: Callable[[Item], Hashable],
+    healthy_s: float = STABLE_CLUSTER_S,
 ) -> Iterator[list[Item]]:
     """Yield the series of items with the same key.  A longer gap or a recovery of the cluster ends a series."""
     by_key: dict[Hashable, list[Item]] = {}

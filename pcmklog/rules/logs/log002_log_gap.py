@@ -28,7 +28,7 @@ Events of that time may be missing in the log, so the absence of a line proves n
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.common.windows import EARLY_BOOT_LINES_S
+from pcmklog.common.windows import EARLY_BOOT_LINES_S, EPISODE_GAP_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.duplicates import MAX_SYSLOG_LAG_S
 from pcmklog.model import Finding, Line
@@ -43,7 +43,6 @@ from pcmklog.state.sequences.gaps import Gap, describe_gap
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-EPISODE = 120.0
 MAX_LINES_AFTER = 4  # lines behind the last whole one: the broken one is among them
 HOLES = Query(
     requires="rotation",
@@ -124,7 +123,7 @@ WORKS = {
 def log_gap(store: Store) -> Iterator[Finding]:
     """Report lines that loggers dropped, lines that one log has and another lacks, missing files and silent nodes."""
     dropped: list[tuple[str, float, float]] = []
-    for node, group in group_episodes(store.events(*LOST), EPISODE):
+    for node, group in group_episodes(store.events(*LOST), EPISODE_GAP_S):
         said = (event.fields.get("lost") or event.fields.get("count") or "" for event in group)
         lost = sum(int(number) for number in said if number.isdigit())
         what = f"{lost} log lines" if lost else "log lines"

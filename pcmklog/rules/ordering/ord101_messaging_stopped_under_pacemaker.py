@@ -24,7 +24,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import DYING_S, EPISODE_GAP_S
+from pcmklog.common.windows import DYING_S, EPISODE_GAP_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.database.stamps import load_event_times
@@ -57,7 +57,6 @@ where kind in ('corosync.stopped_by_signal', 'corosync.stopped_by_admin', 'coros
 order by ts, id
 """
 _echoes = index_by_time(ECHOES)
-BEFORE, ECHO = 1.5, 4.0  # seconds around the end of Corosync in which others tell of it
 MOST_ECHOES = 15
 NEVER = float("-inf")
 # Clients that lost a Corosync of which the bundle has no line; not where Pacemaker had been asked to stop.
@@ -90,12 +89,12 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
     """Report each time that Corosync ended while Pacemaker was running on the node."""
     for run in _ended(store):
         moment = run.ended if run.stopping is None or run.refused is not None else run.stopping
-        losses = _losses(store).between([run.node], moment - BEFORE, run.ended + DYING_S)
+        losses = _losses(store).between([run.node], moment - SAME_MOMENT_S, run.ended + DYING_S)
         losses.sort(key=lambda loss: (not loss.by_client, loss.id))
         if not losses or _in_an_ordered_stop(store, run, losses):
             continue
         own = [event for event in (run.stopping_event, run.ended_event) if event is not None]
-        echoes = _echoes(store).between([run.node], moment - BEFORE, run.ended + ECHO)[:MOST_ECHOES]
+        echoes = _echoes(store).between([run.node], moment - SAME_MOMENT_S, run.ended + DYING_S)[:MOST_ECHOES]
         words = find_last_words(store, run) if run.how == "stopped" else None
         quote = words.text.rstrip("!. ") if words else ""
         request = next((echo for echo in echoes if echo.kind == "corosync.stopped_by_admin"), None)
@@ -143,7 +142,7 @@ def _in_an_ordered_stop(store: Store, run: Row, losses: list[Row]) -> bool:
         return False
     first = min(loss.id for loss in losses)
     return any(
-        stop.node == run.node and stop.stopping_event < first and (stop.until or NEVER) > run.ended - BEFORE
+        stop.node == run.node and stop.stopping_event < first and (stop.until or NEVER) > run.ended - SAME_MOMENT_S
         for stop in store.rows(ORDERED)
     )
 

@@ -28,6 +28,7 @@ from collections.abc import Iterator
 
 from pcmklog.common.spans import split_runs
 from pcmklog.common.times import measure_gap
+from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
@@ -36,7 +37,6 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock
 
-EPISODE = 120.0
 QUERY = Query(
     requires="corosync.watchdog_fired | kernel.watchdog_closed | sbd.watchdog_failed | pve.watchdog_expired | "
     "kernel.panicked | kernel.watchdog_fired",
@@ -105,7 +105,7 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
     """Report that a watchdog reset a node or was about to; a node's lines within two minutes are one finding."""
     yield from _near(store)
     for node, rows in group_rows(store.rows(QUERY), "node").items():
-        for group in split_runs(rows, lambda last, row: measure_gap(last.ts, row.ts) < EPISODE):
+        for group in split_runs(rows, lambda last, row: measure_gap(last.ts, row.ts) < EPISODE_GAP_S):
             if all(_at_shutdown(store, row) for row in group):
                 continue
             what = f"no longer renewed at {clock(group[0].ts)}: {group[0].text.rstrip('.!')}"
@@ -124,7 +124,9 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
 
 def _at_shutdown(store: Store, row: Row) -> bool:
     """Whether it is the watchdog that systemd leaves running on purpose, in case the reboot hangs."""
-    return row.kind == "kernel.watchdog_closed" and bool(_shutdowns(store).around(row.node, row.ts, before=EPISODE))
+    return row.kind == "kernel.watchdog_closed" and bool(
+        _shutdowns(store).around(row.node, row.ts, before=EPISODE_GAP_S)
+    )
 
 
 @once

@@ -20,6 +20,7 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
@@ -27,7 +28,6 @@ from pcmklog.state.config import config_files
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-EPISODE = 600.0  # seconds in which somebody tries again
 PACEMAKERD_START_S = 60.0  # in which init or an administrator starts pacemakerd after Corosync
 NOBODY = Query(
     requires="plugin.mcp_mode",
@@ -87,7 +87,7 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
         if event.node is None or event.ts is None:
             continue
         group = last.get(event.node)
-        if group is None or event.ts - group[-1][0] > EPISODE:
+        if group is None or event.ts - group[-1][0] > RETRY_GAP_S:
             group = last[event.node] = []
             groups.append((event.node, group))
         group.append((event.ts, event.id))

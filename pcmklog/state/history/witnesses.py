@@ -6,7 +6,7 @@ from itertools import product
 from math import inf
 
 from pcmklog.common import packaged
-from pcmklog.common.windows import DIRECT_COMMAND_S
+from pcmklog.common.windows import DIRECT_COMMAND_S, SAME_MOMENT_S
 from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, get_time, read_change_history
@@ -27,7 +27,7 @@ from pcmklog.store import Store
 
 NETWORK_COMMAND_S = 15.0  # from a command that sets up the network to the line that shows its effect
 INTERFACE_CONTEXT_S = 300.0  # in which lines tell the state of an interface before a change, and its end
-SAME_SECOND_S, ALERT_S = 1.5, 15.0  # from an error to the line of audit, and to that of setroubleshoot
+ALERT_S = 15.0  # from an error to the line of audit, and to that of setroubleshoot
 MAX_DENIALS = 20
 TABLE = packaged.table("pcmklog.state.history", "witnesses.toml")
 MARKS = tuple(mark.encode() for mark in TABLE["marks"])
@@ -98,7 +98,7 @@ def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: 
             act = Activity(hit.ts, node, "network", text, text, hit.proof, is_equivalent=True)
             typed = [one for one in acts if one.call.program == "nmcli" and one.kind == kind]
             typed += (one for one in near if is_on(one, node) and one.kind == "network-reloaded" and kind != "link-up")
-            is_typed = typed and hit.ts - typed[-1].ts <= SAME_SECOND_S
+            is_typed = typed and hit.ts - typed[-1].ts <= SAME_MOMENT_S
             changes.append(Change(kind, target, node, typed[-1].activity if is_typed else act))
     return changes
 
@@ -110,8 +110,8 @@ def _list_met_denials(store: Store, node: str, since: float, until: float) -> It
     for denial in sorted(last.values(), key=lambda one: abs(one.ts - until))[:MAX_DENIALS]:
         programs = {denial.detail.lower(), *list_other_names({denial.detail.lower()})}
         name = re.escape(denial.target.rstrip("/").rpartition("/")[2])
-        lag_s = ALERT_S if denial.activity.tool else SAME_SECOND_S
-        for line in read_lines(store, node, denial.ts - lag_s, denial.ts + SAME_SECOND_S):
+        lag_s = ALERT_S if denial.activity.tool else SAME_MOMENT_S
+        for line in read_lines(store, node, denial.ts - lag_s, denial.ts + SAME_MOMENT_S):
             is_met = line.program.lower().partition("(")[0] in programs and "permission denied" in line.message.lower()
             if is_met and (named := re.search(rf"(?<![\w.-])(?:/[\w./@+-]*/|/)?{name}(?!\.?[\w-])", line.message)):
                 act = denial.activity._replace(ts=min(denial.ts, line.ts), subject=denial.detail)

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S, ORDERLY_LEAVE_S
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S, ORDERLY_LEAVE_S, SHUTDOWN_S
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import group_rows, make_row
@@ -24,7 +24,6 @@ from pcmklog.store import Query, Row, Store, once
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
 ONE_MEMBERSHIP_S = 0.5  # reported back so soon, a peer left and joined at once, as after a pause of the observer
-STOP_S = 120.0  # seconds before its leave in which a node's stop may have begun
 ONE_LOST = ("plugin.member_lost", "heartbeat.node_dead", "clm.members_left")  # they have a line for each member
 UNEXPECTED = ("totem.left_without_leave", "heartbeat.node_dead")  # other lines stand after a shutdown too
 STOPS = Query(
@@ -309,7 +308,7 @@ class PlannedStops:
         started = (run for run in read_runs(store) if run.role == "messaging" and run.how not in ("refused", "failed"))
         self._starts = TimeIndex(make_row(id=run.id, node=run.node, ts=run.began) for run in started)
 
-    def was_stopping(self, node: str, ts: float, before: float = STOP_S, after: float = 3.0) -> bool:
+    def was_stopping(self, node: str, ts: float, before: float = SHUTDOWN_S, after: float = 3.0) -> bool:
         """Return whether the node was being stopped at this time, or had just been and has not run for long since."""
         restart = self._starts.last(node, ts - MEMBERSHIP_LINES_S)
         since = max(ts - before, restart.ts + ORDER_STEP_S) if restart else ts - before

@@ -11,10 +11,10 @@ from itertools import accumulate
 from math import inf
 
 from pcmklog.common.times import unknown_first, unknown_last
+from pcmklog.common.windows import TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row, sort_rows
 from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
-from pcmklog.state.sequences.run_tracker import TRAILING_LINES_S
 from pcmklog.store import Row, Store, once
 
 

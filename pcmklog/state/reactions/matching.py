@@ -13,7 +13,7 @@ from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
 
 LookUp = Callable[[Reaction, Scope, str], list[OptionValue]]
 """Returns the values that an option had for what a reaction is about."""
-SLACK_S = 3.0
+SETTING_TOLERANCE_S = 3.0  # by which a measured wait can be shorter than the setting that caused it
 MIN_SHARE = 0.4  # of a wait, that an option has to account for
 
 
@@ -55,9 +55,9 @@ TESTS: Mapping[str, Callable[[OptionValue, Reaction], bool]] = {
     "shorter": lambda setting, _: not _is_longer(setting),
     "lowered": lambda setting, _: 0 < parse_int(setting.value) < parse_int(setting.default or ""),
     "omits": lambda setting, reaction: reaction.node.lower() not in WORD.findall(setting.value.lower()),
-    "fits": lambda setting, wait: MIN_SHARE * wait.seconds <= setting.seconds <= wait.seconds + SLACK_S,
-    "dominates": lambda setting, wait: wait.seconds / 2 < setting.seconds <= wait.seconds + SLACK_S,
-    "reached": lambda setting, wait: not wait.seconds or abs(setting.seconds - wait.seconds) <= SLACK_S,
+    "fits": lambda setting, wait: MIN_SHARE * wait.seconds <= setting.seconds <= wait.seconds + SETTING_TOLERANCE_S,
+    "dominates": lambda setting, wait: wait.seconds / 2 < setting.seconds <= wait.seconds + SETTING_TOLERANCE_S,
+    "reached": lambda setting, wait: not wait.seconds or abs(setting.seconds - wait.seconds) <= SETTING_TOLERANCE_S,
     "exceeded": lambda setting, reaction: 0 < parse_int(setting.value) < reaction.number,
 }
 

@@ -6,12 +6,12 @@ from functools import cache
 from typing import Literal, NamedTuple
 
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.model import Event, Finding
 from pcmklog.state.releases.compatibility import load_table
 from pcmklog.store import Store, once
 
 Compared = Literal["feature_set", "schema", "request"]
-OUTPUT_S = 5.0  # between the output of an agent and the result of its operation
 
 
 class Gate(NamedTuple):
@@ -80,7 +80,7 @@ def _find_refused_tool(store: Store, finding: Finding) -> Refusal | None:
         return None
     task = "monitor" if finding.operation == "probe" else finding.operation
     refusals = _index_refused_tools(store).get((finding.node, f"{finding.resources[0].partition(':')[0]}_{task}"), [])
-    near = (one for one in refusals if one.event.ts is not None and abs(one.event.ts - finding.at) <= OUTPUT_S)
+    near = (one for one in refusals if one.event.ts is not None and abs(one.event.ts - finding.at) <= OUTPUT_DELAY_S)
     return min(near, key=lambda refusal: load_gates().index(refusal.gate), default=None)
 
 

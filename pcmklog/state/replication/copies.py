@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.common.windows import MONITOR_DELAY_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.parsers.software.arguments import fill_arguments
 from pcmklog.parsers.software.facts import Software, find_software
@@ -16,7 +17,7 @@ from pcmklog.state.placement.history import find_input, load_latest_cib, load_pl
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import SECONDARY_SETTLING_S, list_behind, list_lags
 from pcmklog.state.replication.primaries import list_manual_promotions
-from pcmklog.state.replication.signs import NOTICING_S, index_signs
+from pcmklog.state.replication.signs import index_signs
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.tables import Run, index_services
@@ -225,7 +226,7 @@ def _has_followed(store: Store, reign: Run, own: Sequence[Run], reigns: Sequence
         return False
     since = max(ended, later.first_seen)
     if last_run.first_seen <= ended:  # it was only demoted, perhaps on the way to a stop
-        since += NOTICING_S
+        since += MONITOR_DELAY_S
     state = find_node_states(store).get(reign.node)
     is_apart = state is not None and state.state == "separated" and last_run.until is None
     signs = [sign for sign in index_signs(store).get(reign.resource, ()) if sign.node == reign.node]

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S, SLOW_OPERATION_S
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.host.commands.logged import read_commands
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
 VARIANT = "two-primaries"  # of the findings
-PROMOTION_S = 600.0  # from the request for a promotion to its end, and between two signs of one second primary
 
 
 class SecondPrimary(NamedTuple):
@@ -54,7 +53,7 @@ def list_manual_promotions(store: Store) -> list[ManualPromotion]:
             reigns = (run for run in earlier if (run.node, run.role) == (new.node, "promoted"))
             if not earlier or any(run.until is None or new.at <= run.until for run in reigns):
                 continue
-            if (old := last.get(new.node)) and new.at - old.at <= PROMOTION_S:
+            if (old := last.get(new.node)) and new.at - old.at <= SLOW_OPERATION_S:
                 if new.is_seen and not old.is_seen and not _was_requested(store, new):
                     found[found.index(old)] = last[new.node] = new
             elif not (_was_requested(store, new) or _is_starting(store, new)):
@@ -88,7 +87,7 @@ def list_second_primaries(store: Store) -> list[SecondPrimary]:
     """Return each such time once.  In maintenance the cluster does not see whether its primary was stopped first."""
     found: list[SecondPrimary] = []
     for one in sorted(_list_candidates(store), key=lambda one: one.at):
-        is_known = any(other[:2] == one[:2] and one.at - other.at <= PROMOTION_S for other in found)
+        is_known = any(other[:2] == one[:2] and one.at - other.at <= SLOW_OPERATION_S for other in found)
         if not (is_known or _was_requested(store, one)) and _is_managed(store, one):
             found.append(one)
     return found

@@ -24,7 +24,6 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
 FOLLOWING = ("sync", "async")
-NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
 TAKEOVER_SEARCH_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""

@@ -4,19 +4,18 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import MONITOR_DELAY_S, SAME_MOMENT_S, SLOW_OPERATION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import list_behind
 from pcmklog.state.replication.primaries import (
-    PROMOTION_S,
     ManualPromotion,
     SecondPrimary,
     list_manual_promotions,
     list_second_primaries,
 )
-from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
+from pcmklog.state.replication.signs import FOLLOWING, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -142,7 +141,7 @@ def _find_last_primary(store: Store, outage: Outage) -> str:
 def _find_rival(store: Store, outage: Outage) -> SecondPrimary | None:
     """Return the copy that became a second primary before an outage, unless it was started or promoted since."""
     own = (one for one in list_second_primaries(store) if one.resource == outage.resource)
-    second = next((one for one in own if 0 <= outage.latest - one.at <= PROMOTION_S), None)
+    second = next((one for one in own if 0 <= outage.latest - one.at <= SLOW_OPERATION_S), None)
     if second is None:
         return None
     rows = (row for row in read_witnesses(store).operations if (row.resource, row.node) == second[:2] and row.ok)
@@ -171,7 +170,7 @@ def _find_missed_end(store: Store, outage: Outage) -> CopySign | None:
 
 def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:
     """Yield the end of each other instance that did not run again while the primary did."""
-    lost = coalesce(outage.earliest, outage.began - NOTICING_S)
+    lost = coalesce(outage.earliest, outage.began - MONITOR_DELAY_S)
     own = (run for run in list_runs(store) if (run.resource, run.role) == (outage.resource, "started"))
     for run in {run.node: run for run in own if run.node != outage.source and run.first_seen < outage.latest}.values():
         if (
@@ -187,7 +186,7 @@ def _is_before_loss(sign: CopySign, outage: Outage) -> bool:
     """Return whether a sign is no effect of the loss.  An agent judges a copy only while the primary runs."""
     if sign.is_stated or sign.is_refused or sign.shows == "released":
         return sign.ts < min(outage.requested or inf, outage.stopped or outage.fenced or outage.latest)
-    return bool(sign.ts < coalesce(outage.earliest, outage.began - NOTICING_S) - SAME_MOMENT_S)
+    return bool(sign.ts < coalesce(outage.earliest, outage.began - MONITOR_DELAY_S) - SAME_MOMENT_S)
 
 
 def _find_behind(signs: Sequence[CopySign]) -> CopySign | None:

@@ -9,7 +9,7 @@ from math import inf
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S
+from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S, REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
@@ -32,7 +32,7 @@ from pcmklog.state.resources.tables import (
     date_by_request,
     sum_known_downtime,
 )
-from pcmklog.state.resources.tracker import REACTION_S, Course, Downtime, Step, Tracker
+from pcmklog.state.resources.tracker import Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts

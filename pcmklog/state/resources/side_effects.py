@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import ROUNDING_S, SLOW_OPERATION_S, SLOW_REACTION_S
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
@@ -19,8 +19,6 @@ if TYPE_CHECKING:
 
 MAX_EXAMINED = 20
 """For so many transitions with restarts, the latest, the CIB is read."""
-STOP_S = 600.0  # from a plan to its stop, if no other plan follows
-RECOVERY_S = 60.0  # after a failure, in which it explains a move
 REQUIRED = "required"  # as in "due to required db start"; pacemaker 2.0 to 3.0: lib/pengine, pe__action2reason
 
 
@@ -74,7 +72,7 @@ def is_implied(move: Move) -> bool:
 
 
 def _examine_transition(store: Store, transition: Transition, until: float) -> Iterator[SideEffect]:
-    since, until = transition.ts - ROUNDING_S, min(until + ROUNDING_S, transition.ts + STOP_S)
+    since, until = transition.ts - ROUNDING_S, min(until + ROUNDING_S, transition.ts + SLOW_OPERATION_S)
     services = {name for name, one in index_services(store).items() if one.form not in NO_SERVICES}
     ended = {
         (run.resource, run.node): run
@@ -141,7 +139,7 @@ def _is_recovery(store: Store, transition: Transition, run: Run) -> bool:
     """Return whether a failure or the loss of a node explains a transition."""
     if run.ending != "stopped" or transition.fences or any(move.action == "recover" for move in transition.moves):
         return True
-    return has_time_between(_list_failure_times(store), transition.ts - RECOVERY_S, transition.ts + ROUNDING_S)
+    return has_time_between(_list_failure_times(store), transition.ts - SLOW_REACTION_S, transition.ts + ROUNDING_S)
 
 
 @once

@@ -16,7 +16,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LOSS_TO_PLAN_S, MOVE_S, SHUTDOWN_S
+from pcmklog.common.windows import LOSS_TO_PLAN_S, MOVE_S, REACTION_S, SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Line
@@ -44,7 +44,6 @@ REPLICA = compile_lazily(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 WAS_PROMOTED = compile_lazily(r"\s*(?:Promoted|Master)\b")
 INCONCLUSIVE = ("cancelled", "pending", "not installed")
 STOPPED = ("ok", "not running")
-REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
 ORDERED_START_S = 1.0  # from the result of a start to the request for one that is ordered after it
 FENCING_OUTCOME_S = 10.0  # logs that end sooner after a fencing became due leave its outcome open
 MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import REACTION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.config.changes import read_changes
@@ -14,7 +15,6 @@ from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
-REQUEST_S = 4.0  # from the last stop of a move to the request for the first start
 CHANGE_TO_STOP_S = 10.0  # from a change of the CIB to the first stop, if a transition is in progress
 
 
@@ -25,8 +25,8 @@ def list_unrestarted(store: Store) -> list[Outage]:
     if not rows or is_excerpt(store) or any(map(_was_tried_again, list_outages(store))):
         return []
     newest, last = find_input(store), max(coalesce(row.stopped, inf) for row in rows)
-    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REQUEST_S
-    if has_status or not find_coverage(store).covers(last, REQUEST_S):
+    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REACTION_S
+    if has_status or not find_coverage(store).covers(last, REACTION_S):
         return []
     return _select_unasked(store, rows)
 

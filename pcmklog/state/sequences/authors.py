@@ -4,11 +4,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from math import inf
 
+from pcmklog.common.windows import TRAILING_LINES_S
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
-
-MARGIN_S = 2.5  # by which a line can be stamped before the start of its process, or after its end
 
 
 class RunAuthors:
@@ -40,4 +39,4 @@ class RunAuthors:
 def _was_alive(run: DaemonRun, at: float) -> bool:
     began = -inf if run.began is None else run.began
     ended = inf if run.ended is None else run.ended
-    return began - MARGIN_S <= at <= ended + MARGIN_S
+    return began - TRAILING_LINES_S <= at <= ended + TRAILING_LINES_S

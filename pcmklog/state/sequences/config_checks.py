@@ -4,12 +4,12 @@ The check is a second process that reads the configuration and logs `exiting nor
 The daemon unloads its services before it logs the same.
 """
 
+from pcmklog.common.windows import SHUTDOWN_S
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS
 from pcmklog.store import Query, Store
 
 MAX_CHECK_S = 2.0  # a check may log warnings before its last line
-MAX_STOP_S = 120.0  # from the last line about unloading to the exit
 # The daemon forks after its banner, so the pid of those lines says nothing.
 EXITS = """
 with logged as (select id, node, ts, pid, kind from event where role = 'messaging' and pid is not null),
@@ -42,7 +42,7 @@ def mark_config_checks(store: Store) -> None:
         )
     ):
         return
-    exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, MAX_STOP_S)
+    exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, SHUTDOWN_S)
     # An excerpt may have nothing but the last line of the daemon.
     checks = [row.id for row in exits if row.follows_another or not (row.follows_any or is_excerpt(store))]
     if checks:

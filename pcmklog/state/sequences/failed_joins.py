@@ -14,7 +14,7 @@ from pcmklog.state.sequences.start_failure import PACEMAKER, FailedStart, Failur
 from pcmklog.store import Row, Store
 
 TRIES = 3  # so many failures of one connection are more than a race at startup
-ELECTION_S = 25.0  # after the wait for a DC, in which an election has its result
+ELECTION_RESULT_S = 25.0  # after the wait for a DC, in which an election has its result
 DC_WAIT_GAP_S = 150.0  # between two waits for a DC that belong to one start
 MAX_EVIDENCE = 40
 JOINING = (
@@ -71,7 +71,7 @@ def _check_wait(events: Sequence[Row], began: float, until: float) -> tuple[Fail
     expiries = [event.ts for event in timeouts if "Input I_DC_TIMEOUT" in event.text]
     if any(later - earlier < DC_WAIT_GAP_S for earlier, later in pairwise(expiries)):
         return FailureKind.NO_DC_FOUND, began
-    if timeouts and pending is not None and until - timeouts[0].ts >= ELECTION_S:
+    if timeouts and pending is not None and until - timeouts[0].ts >= ELECTION_RESULT_S:
         return FailureKind.NO_DC_ELECTED, began
     if sum("own welcome" in event.text for event in kinds["dc.conflict"]) >= TRIES:
         return FailureKind.OWN_WELCOME_DISCARDED, began

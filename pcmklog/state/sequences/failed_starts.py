@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import DIRECT_COMMAND_S, SAME_ATTEMPT_S
+from pcmklog.common.windows import DIRECT_COMMAND_S, OVERTAKING_S, SAME_ATTEMPT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event
@@ -28,7 +28,6 @@ from pcmklog.state.sequences.units import (
 from pcmklog.store import Query, Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
-OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
 EARLY_EXIT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 SBD_UNIT_WAIT_S = 300.0  # from the begin of pacemakerd's wait for sbd to the timeout of its unit, at most
 NO_LAST_WORDS = ("corosync.failed", "corosync.exited", *OF_CHILDREN)  # the plugin reports the ends of its children

@@ -5,7 +5,7 @@ from itertools import islice, pairwise
 from typing import NamedTuple
 
 from pcmklog.common.times import is_after
-from pcmklog.common.windows import ROUNDING_S, SURVIVAL_S
+from pcmklog.common.windows import RETRY_GAP_S, ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.resources.operations import select_operations
@@ -15,7 +15,6 @@ from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.store import Store, once
 
 MAX_COMPARED = 5
-RETRY_S = 600.0  # between two attempts to start a node
 GOOD_STARTUP_S = 3.0  # for which the daemons of a good startup outlive it
 FAILED_CHANGES = """
 stage = 'result' and task in ('start', 'stop', 'promote', 'demote') and result not in ('ok', 'cancelled', 'pending')
@@ -117,7 +116,7 @@ def _list_attempts(sequence: SequenceRecord, own: Sequence[SequenceRecord]) -> l
     attempts = []
     for neighbours in (earlier, later):
         for nearer, other in pairwise([sequence, *neighbours]):
-            if other.outcome not in BAD_OUTCOMES or abs(other.began - nearer.began) > RETRY_S:
+            if other.outcome not in BAD_OUTCOMES or abs(other.began - nearer.began) > RETRY_GAP_S:
                 break
             attempts.append(other)
     return attempts

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.common.times import keep_dated_events
-from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, ROUNDING_S, SYSLOG_START_S
+from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, LONGEST_REBOOT_S, ROUNDING_S, SYSLOG_START_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
@@ -23,7 +23,6 @@ from pcmklog.store import Store
 STARTED, STOPPED = "syslog.started", "syslog.stopped"
 ROTATION_WORDS = ("restart", "(re)start", "imklog")  # logged on SIGHUP too, by sysklogd and by rsyslog before 6
 MIN_REBOOT_S = 10.0  # a syslog daemon that is back sooner was restarted
-MAX_DOWN_S = 1800.0  # from the loss of a node to its boot
 CLUSTER_FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "proxmox", "sbd")
 PEER_LOST = ("totem.token_lost", "totem.left_without_leave", "fencing.succeeded", "heartbeat.node_dead")
 # The first line of a cluster daemon after each event, if the same process had logged before it.
@@ -137,7 +136,7 @@ class _BootDetector:
             return False
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
-        lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
+        lost = self._losses.between(self._nodes - {node}, at - LONGEST_REBOOT_S, at)
         return bool(lost) or self._daemon_starts.has(node, at - ROUNDING_S, at + BOOT_TO_CLUSTER_S)
 
     def has_survivor(self, start: DatedEvent) -> bool:

@@ -5,10 +5,11 @@ Between two milestones of a run, nothing depends on how often a daemon logged.
 
 from itertools import groupby
 
+from pcmklog.common.windows import TRAILING_LINES_S
 from pcmklog.model import Event
 from pcmklog.state.sequences import companions, endings, node_profile, stack_detection
 from pcmklog.state.sequences.model import list_step_kinds
-from pcmklog.state.sequences.run_tracker import TRAILING_LINES_S, RunTracker
+from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.store import Store
 
 # A stretch goes from one milestone to the next, in two parts: the first holds what may trail an end.

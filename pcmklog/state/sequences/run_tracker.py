@@ -18,7 +18,7 @@ from math import inf
 from typing import ClassVar
 
 from pcmklog.common.times import is_after, is_at_or_after, require_time, unknown_first
-from pcmklog.common.windows import SYSLOG_AFTER_COROSYNC_S
+from pcmklog.common.windows import SYSLOG_AFTER_COROSYNC_S, TRAILING_LINES_S
 from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import DatedEvent
@@ -35,7 +35,6 @@ from pcmklog.state.sequences.daemon_run import (
 
 START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
-TRAILING_LINES_S = 2.5  # seconds in which the last lines of a daemon may trail its end
 SAME_BANNER_S = 15.0  # by which syslog may write a banner later than the daemon's own log; no boot is that fast
 STARTING_KINDS = ("totem.transport", "corosync.engine_loaded", "quorum.provider")  # they follow Corosync's banner
 CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`

@@ -6,12 +6,11 @@ from operator import attrgetter
 
 from pcmklog.common.spans import split_runs
 from pcmklog.common.times import are_near, is_after, keep_dated_findings, unknown_first
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import BURST_GAP_S, SAME_MOMENT_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
 
 MAX_MAIN_FACTS = 2
-SERIES_S = 30.0  # between two kills of one series
 
 
 def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Finding | None:
@@ -74,6 +73,6 @@ def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:
         return []
     alike = (finding for finding in findings if (finding.code, finding.variant) == (first.code, first.variant))
     dated = sorted(keep_dated_findings(alike), key=attrgetter("at"))
-    rows = split_runs(dated, lambda last, finding: finding.at - last.at <= SERIES_S)
+    rows = split_runs(dated, lambda last, finding: finding.at - last.at <= BURST_GAP_S)
     own = next((row for row in rows if any(finding is first for finding in row)), [])
     return [*own] if len({(finding.node, finding.daemon) for finding in own}) > 1 else []

@@ -10,7 +10,7 @@ from itertools import chain
 from math import inf
 
 from pcmklog.common.times import are_near, is_after
-from pcmklog.common.windows import COMMAND_EFFECT_S, RECENT_ACTIVITY_S, ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, RECENT_ACTIVITY_S, RECENT_CHANGE_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.questions import Case, Link, WhoRanUnit, WhoSet, WhoStopped, WhyFound
@@ -38,7 +38,6 @@ from pcmklog.state.resources.creation import is_setup
 from pcmklog.state.resources.tables import list_runs
 
 LONG_COMMAND_S = 120.0  # from the start of a command to its effect, if the command runs for a while
-UPGRADE_S = 600.0  # from the change of a package to the failure of its program
 PROPERTY_SET = "cib-bootstrap-options"  # the tools put it before the name of a property, to make its id
 
 
@@ -100,10 +99,12 @@ def find_unit_commands(case: Case, question: WhoRanUnit) -> Link | None:
     naming = [one for one in activities if unit in {w.removesuffix(".service") for w in WORD.findall(one.subject)}]
     recent = (one for one in naming if one.ts >= at - COMMAND_EFFECT_S)
     direct = (one for one in recent if is_command_of_kind(one.subject, "starts_or_stops_unit"))
-    upgrades = (one for one in naming if one.kind == "package" and one.ts >= at - UPGRADE_S)
+    upgrades = (one for one in naming if one.kind == "package" and one.ts >= at - RECENT_CHANGE_S)
     boots = case.store.events("system.booted", "kernel.booted", node=question.node)
     has_booted = any(are_near(event.ts, at, COMMAND_EFFECT_S) for event in boots)
-    reboots = (one for one in activities if one.ts >= at - UPGRADE_S and is_command_of_kind(one.subject, "reboots"))
+    reboots = (
+        one for one in activities if one.ts >= at - RECENT_CHANGE_S and is_command_of_kind(one.subject, "reboots")
+    )
     claims = []
     stops = _list_own_stops(case, question) if question.has_ended else ()
     if trigger := next(chain(direct, stops, upgrades, reboots if has_booted else ()), None):

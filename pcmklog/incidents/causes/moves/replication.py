@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
-from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S, SLOW_OPERATION_S
 from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
@@ -26,7 +26,7 @@ from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
-from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
+from pcmklog.state.replication.primaries import find_second_primary
 from pcmklog.state.replication.signs import index_signs
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.blocked import find_blockage
@@ -123,7 +123,7 @@ def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
     if (second := find_second_primary(case.store, question.finding)) is None:
         return None
     pattern = index_databases(case.store)[second.resource].software.replication.get("by_hand", "(?!)")
-    history, since = read_change_history(case.store), second.at - PROMOTION_S
+    history, since = read_change_history(case.store), second.at - SLOW_OPERATION_S
     typed = read_typed_commands(case.store, since, second.at + ROUNDING_S, None)
     if history.has_session(second.node, since, second.at):
         typed += (one.activity for one in reversed(history.undated) if one.node == second.node)

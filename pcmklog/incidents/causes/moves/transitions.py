@@ -9,7 +9,7 @@ from dataclasses import astuple, replace
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import COMMAND_EFFECT_S, JOIN_S, ROUNDING_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, JOIN_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
@@ -51,7 +51,6 @@ CONFIGURATION = ("Configuration change", "Non-status change")
 CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation removal", "LRM Refresh")
 """Reasons for which the controller aborts a transition, in the words of its releases."""
 ATTRIBUTE, MEASURED = "Transient attribute change", "(?!fail-count|last-failure|master-).+"
-AGENT_S = 2.0  # between the warning of an agent and the attribute that it sets
 VERSION = compile_lazily(r"\bcib=(\d+\.\d+)\.\d+")
 
 
@@ -205,7 +204,7 @@ def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
         is_named = any(f"{name}=0" in row.text for row in plan.aborts)
         if is_named and node in plan.nodes and 0 <= plan.transition.ts - at <= COMMAND_EFFECT_S:
             change = cite_assignment(fallen, "trigger", "logged")
-            lines = map(unwrap, read_lines(store, node, at - AGENT_S, at + AGENT_S))
+            lines = map(unwrap, read_lines(store, node, at - OUTPUT_DELAY_S, at + OUTPUT_DELAY_S))
             said = next((line for line in lines if AGENT.fullmatch(line.program) and line.level == "warning"), None)
             if said is None:
                 return Link((change,))

@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import pairwise
 from math import inf
 
-from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, FIRST_MONITOR_S, ROUNDING_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
@@ -21,7 +21,6 @@ from pcmklog.state.resources.tables import list_runs
 
 RESULTS = "stage = 'result' and result <> 'cancelled' and resource = ? and node = ? and ts between ? and ?"
 GONE = "No such process"  # ESRCH
-AT_ONCE_S = 2.0  # from a start to its first monitor
 
 
 def list_wrong_results(failure: Failure) -> Iterator[Suspect]:
@@ -62,7 +61,9 @@ def select_needless_failure(results: Sequence[ResourceOperation], *, is_gone: bo
 def select_early_start(results: Sequence[ResourceOperation]) -> ResourceOperation | None:
     """Return a good start whose first monitor, at once after it, found nothing running."""
     starts = ((row, then) for row, then in pairwise(results) if (row.task, row.result) == ("start", "ok"))
-    return next((row for row, then in starts if then.result == "not running" and then.ts - row.ts <= AT_ONCE_S), None)
+    return next(
+        (row for row, then in starts if then.result == "not running" and then.ts - row.ts <= FIRST_MONITOR_S), None
+    )
 
 
 def _find_failed_probe(case: Case, results: Sequence[ResourceOperation], at: float) -> ResourceOperation | None:

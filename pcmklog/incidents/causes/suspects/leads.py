@@ -11,7 +11,7 @@ from functools import cached_property
 from math import inf
 
 from pcmklog.common.times import are_near
-from pcmklog.common.windows import OUTPUT_DELAY_S
+from pcmklog.common.windows import CIB_COMMAND_S, OUTPUT_DELAY_S
 from pcmklog.incidents.catalogue import explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.causes.citations import cite_update
 from pcmklog.incidents.causes.failure import Failure
@@ -42,7 +42,6 @@ from pcmklog.state.host.commands.logged import changes_cluster
 
 MAX_SUSPECTS = 3
 FOLLOWED_S = 10.0  # from a lead to the first symptom
-TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
 
 
@@ -104,7 +103,7 @@ class OpenCase:
         return any(
             not {lead.proof, *lead.lines}.isdisjoint(claim.evidence)
             or not names.isdisjoint(_list_paths_and_packages(claim))
-            or (is_of_cib and claim.role == "trigger" and are_near(claim.at, lead.at, TYPING_S))
+            or (is_of_cib and claim.role == "trigger" and are_near(claim.at, lead.at, CIB_COMMAND_S))
             for claim in claims
         )
 

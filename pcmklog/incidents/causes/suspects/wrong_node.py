@@ -5,7 +5,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.times import is_between, require_time
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import FENCING_RESULT_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.catalogue import Remedy, make_remedy
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from pcmklog.rules.checks.fence_devices import Device
 
 ACTION_S = 15.0  # that a device takes to switch, where no result is logged or it comes late
-WANTED_S = 120.0  # before its fall, in which a request to fence a node explains that
 OUTLIVED_S = (10.0, 120.0)  # after its fencing, in which a line of the target without a boot shows that it ran on
 HOST_MAP = "pcmk_host_map"
 PLUGS = ("plug", "port")
@@ -79,7 +78,7 @@ def _list_coincidences(case: Case) -> Iterator[tuple[FencingRow, NodeLoss, float
         asked = (coalesce(row.wanted, row.tried, row.ended) for row in rows if row.target == loss.node)
         gone = (one for one in read_absences(case.store) if one.node == loss.node)
         missed = (one.left if one.is_planned else one.lost for one in gone if coalesce(one.rejoined, inf) > fell)
-        is_wanted = any(at and fell - WANTED_S <= at <= fell + SAME_MOMENT_S for at in asked)
+        is_wanted = any(at and fell - FENCING_RESULT_S <= at <= fell + SAME_MOMENT_S for at in asked)
         if is_wanted or any(at and at <= fell for at in missed):
             continue
         for row in own:
@@ -101,7 +100,7 @@ def _has_outlived(store: Store, row: FencingRow) -> bool:
         return False
     since, until = (row.ended + seconds for seconds in OUTLIVED_S)
     starts = store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started", node=row.target)
-    if any(is_between(one.ts, row.ended - ACTION_S, until + WANTED_S) for one in starts):
+    if any(is_between(one.ts, row.ended - ACTION_S, until + FENCING_RESULT_S) for one in starts):
         return False
     return (load_event_times(store)[row.target].last(before=until) or -inf) >= since
 

@@ -20,7 +20,8 @@ from pcmklog.store import Store, once
 
 KERNEL, JOURNAL, SYSLOG, SYSTEMD = "kernel.booted", "journal.started", "syslog.started", "system.booted"
 BEFORE_KERNEL = compile_lazily(r"([^+()]{1,40}) \((?:firmware|loader)\)")
-SLACK_S = 3.0  # by which a line of a boot can be written before or after the time that systemd gives for the boot
+# By which a line of a boot can be written before or after the time that systemd gives for the boot.
+BOOT_DURATION_ERROR_S = 3.0
 
 
 class LoggedBoot(NamedTuple):
@@ -60,7 +61,7 @@ def _date_boot(node: str, signs: Sequence[DatedEvent], first_start: float) -> Lo
     first = signs[0]
     earliest = min(signs, key=_date_kernel_start)
     confirmation = next((sign.id for sign in signs if sign.kind in (KERNEL, SYSTEMD)), None)
-    if earliest is not first and _date_kernel_start(earliest) < first.ts - SLACK_S:
+    if earliest is not first and _date_kernel_start(earliest) < first.ts - BOOT_DURATION_ERROR_S:
         return LoggedBoot(node, min(_date_kernel_start(earliest), first_start), (earliest.id, first.id), confirmation)
     return LoggedBoot(node, min(_date_kernel_start(first), first_start), (first.id,), confirmation)
 
@@ -99,12 +100,12 @@ def _group_by_boot(signs: Sequence[DatedEvent]) -> Iterator[list[DatedEvent]]:
 
 
 def _is_within_boot(sign: DatedEvent, began: float) -> bool:
-    return sign.ts >= began - SLACK_S
+    return sign.ts >= began - BOOT_DURATION_ERROR_S
 
 
 def _begins_another_boot(sign: DatedEvent, group: Sequence[DatedEvent]) -> bool:
     since_last = sign.ts - group[-1].ts
-    if since_last <= SLACK_S:
+    if since_last <= BOOT_DURATION_ERROR_S:
         return False
     kinds = {other.kind for other in group}
     is_finished = any(other.fields.get("duration") for other in group)

@@ -4,10 +4,9 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import ROUNDING_S, SYSLOG_START_S
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.host.boots.unit_survey import EARLY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.store import Store
 
@@ -31,7 +30,7 @@ class StartingUnit(NamedTuple):
 
 def find_start_range(store: Store, node: str, at: float) -> tuple[float, float]:
     """Return the time range around a time in which units may have started.  It extends into no other boot."""
-    boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
+    boots = [boot.ts - SYSLOG_START_S for boot in read_boot_history(store) if boot.node == node]
     since = max((ts for ts in boots if ts <= at), default=-inf)
     until = min((ts for ts in boots if ts > at), default=inf)
     return max(since, at - MAX_UNIT_START_S), min(until, at + MAX_UNIT_START_S)

@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S, SYSLOG_START_S
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import SHOWN_SETTING, split_shown_units
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -25,7 +25,6 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Row, Store, once
 
 UNIT_SURVEY_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
-EARLY_S = 3.0  # by which the first jobs of a boot may precede the line that shows the boot
 NEAREST_PHASES = 2  # boots, and shutdowns, of the node itself
 ACTING = compile_lazily(r"Exec\w+|Where|Listen\w+|Environment")
 """The settings of a unit file that say what the unit does.  Others say what it needs."""
@@ -107,7 +106,7 @@ def _list_removed_mounts(jobs: Sequence[UnitJob]) -> Iterator[str]:
 
 def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[tuple[float, float]]:
     """Return the time ranges of a node that are read; none of them extends into the next boot or shutdown."""
-    boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
+    boots = [boot.ts - SYSLOG_START_S for boot in read_boot_history(store) if boot.node == node]
     shutdowns = [shutdown.began - SAME_MOMENT_S for shutdown in list_host_shutdowns(store, node)]
     count = NEAREST_PHASES if is_own else 1
     beginnings = [*_select_nearest(boots, at, count), *_select_nearest(shutdowns, at, count)]
@@ -115,7 +114,7 @@ def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[t
         beginnings.append(at)
     windows = []
     for since in beginnings:
-        following = min((ts for ts in (*boots, *shutdowns) if ts > since + EARLY_S), default=inf)
+        following = min((ts for ts in (*boots, *shutdowns) if ts > since + SYSLOG_START_S), default=inf)
         windows.append((since, min(since + UNIT_SURVEY_S, following)))
     return windows
 

@@ -20,13 +20,14 @@ from typing import Any
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.ingest.files.markers import AUDIT_WORDS, Marker
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.records import find_records
 from pcmklog.state.host.changes.scripts import add_command
 from pcmklog.state.host.collected.accounts import read_account_ids
 from pcmklog.state.host.commands.effects import SHELLS
-from pcmklog.state.host.commands.logged import AUDIT_UNSET, FOLDER, SAME_COMMAND_S, decode_audit_value
+from pcmklog.state.host.commands.logged import AUDIT_UNSET, FOLDER, decode_audit_value
 from pcmklog.state.host.logs.search import Hit
 from pcmklog.store import Store
 
@@ -73,7 +74,7 @@ def read_audit(store: Store) -> Iterator[HostChange]:
         key = change.node, FOLDER.sub("", change.command or "").replace("'", "")
         if event.kind == "USER_CMD":
             by_sudo[key] = event.hit.ts
-        elif "EXECVE" in event.parts and abs(event.hit.ts - by_sudo.get(key, -inf)) <= SAME_COMMAND_S:
+        elif "EXECVE" in event.parts and abs(event.hit.ts - by_sudo.get(key, -inf)) <= COPY_DELAY_S:
             continue
         if change.node not in names:
             known = read_account_ids(store, change.node, "user") | {"root": 0}
@@ -141,7 +142,7 @@ def _join_writes(events: Iterable[_Event]) -> list[tuple[_Event, HostChange]]:
         if is_write and process in places:
             start, command = changes[places[process]]
             is_covered = not _is_redirection(event) or {*change.targets} <= {*command.targets}
-            if is_covered and abs(event.hit.ts - start.hit.ts) <= SAME_COMMAND_S:
+            if is_covered and abs(event.hit.ts - start.hit.ts) <= COPY_DELAY_S:
                 targets = tuple(dict.fromkeys((*command.targets, *change.targets)))
                 changes[places[process]] = start, replace(command, targets=targets)
                 continue

@@ -15,6 +15,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.command_lines import get_command_lines
 from pcmklog.ingest.files.markers import COMMAND_WORDS, Marker
@@ -29,7 +30,6 @@ REFUSED = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?![A-Z]+=)([^;]+?) ; .*?
 SUDO_FOLDER = compile_lazily(r"\bPWD=(/.*?) ; ")
 SESSION_END = compile_lazily(r"sudo(?:\[\d+\])?: +pam_unix\(sudo(?:-[il])?:session\): session closed")
 SUDO_PID = compile_lazily(r"sudo(?:\[(\d+)\])?:")
-SAME_COMMAND_S = 1.5  # within which another file has the same command
 FOLDER = compile_lazily(r"^/\S*/")
 AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
 AUDIT_UID = compile_lazily(r"\buid=(\S+)")
@@ -111,7 +111,7 @@ def _share_session_ends(commands: list[Command]) -> list[Command]:
             key = one.node, FOLDER.sub("", one.text)
             if one.until is not None:
                 ended[key] = one
-            elif key in ended and abs(ended[key].ts - one.ts) <= SAME_COMMAND_S:
+            elif key in ended and abs(ended[key].ts - one.ts) <= COPY_DELAY_S:
                 commands[place] = one._replace(until=ended[key].until)
     return commands
 

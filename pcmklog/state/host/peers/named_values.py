@@ -3,6 +3,7 @@
 from functools import partial
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import OUTPUT_DELAY_S
 from pcmklog.database.once import once_per_bundle
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.commands.written_texts import PROGRAM, find_hidden_values
@@ -16,7 +17,6 @@ where stage in ('exit', 'result', 'confirmation') and ts is not null
 group by node, floor(ts / 60) order by since desc, node limit ?
 """
 MAX_FAILURES = 12  # minutes with failures, the latest
-AFTER_S = 2.0
 VALUE_BEFORE_TIMEOUT_S = 300.0  # the same for an operation that timed out, which began longer ago
 VALUE_BEFORE_FAILURE_S = 60.0  # before a failure, in which its program can name a value
 ERROR = compile_lazily(
@@ -46,7 +46,7 @@ def _list_error_words(store: Store) -> frozenset[str]:
     lines: list[LogLine] = []
     for row in store.rows(FAILURES, MAX_FAILURES):
         since = row.since - (VALUE_BEFORE_TIMEOUT_S if row.timed_out else VALUE_BEFORE_FAILURE_S)
-        lines += read_lines(store, row.node, since, row.until + AFTER_S)
+        lines += read_lines(store, row.node, since, row.until + OUTPUT_DELAY_S)
     distinct = {(line.level, line.message): line for line in lines}.values()
     return frozenset(word.rstrip(".") for line in filter(_is_error, distinct) for word in WORD.findall(line.message))
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from pcmklog.common.windows import BOOT_S, LONGEST_SEARCH_S, MONITOR_DELAY_S
+from pcmklog.common.windows import BOOT_S, LONGEST_BOOT_S, LONGEST_SEARCH_S, MONITOR_DELAY_S
 from pcmklog.database.near import index_by_time
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
@@ -12,7 +12,6 @@ from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
 
 REQUEST_TO_UNIT_S = 30.0  # from the cluster's request to systemd's line
-LONGEST_BOOT_S = 600.0
 REQUESTS = """
 select event as id, ts, node, resource, task from resource_operation
 where stage = 'request' or kind = 'executor.operation'

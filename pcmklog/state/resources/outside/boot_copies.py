@@ -2,11 +2,11 @@
 
 from typing import NamedTuple
 
-from pcmklog.common.windows import OPERATION_S
+from pcmklog.common.windows import LONGEST_BOOT_S, OPERATION_S
 from pcmklog.model import Line
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.resources.outside.actions import LONGEST_BOOT_S, find_outside_start
+from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 

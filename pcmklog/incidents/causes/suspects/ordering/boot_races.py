@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import BOOT_S, PROBATION_S, ROUNDING_S
+from pcmklog.common.windows import BOOT_S, PROBATION_S, ROUNDING_S, SYSLOG_START_S
 from pcmklog.incidents.causes.suspects.ordering import attempts
 from pcmklog.incidents.causes.suspects.ordering.ties import WAITER, Tie, select_best
 from pcmklog.incidents.causes.suspects.ordering.victims import Victim
@@ -15,7 +15,7 @@ from pcmklog.state.divergence.jobs import find_dropped_job
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import Boot, list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
-from pcmklog.state.host.boots.unit_survey import EARLY_S, UNIT_SURVEY_S, UnitText
+from pcmklog.state.host.boots.unit_survey import UNIT_SURVEY_S, UnitText
 from pcmklog.state.host.boots.unit_times import READY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
@@ -61,14 +61,14 @@ def _read_boot(victim: Victim) -> _BootLog | None:
     if not boots:  # a boot at the beginning of the logs is not in the history until systemd has finished it
         signs = store.events("journal.started", "syslog.started", node=victim.node)
         boots = dict([(event.ts, event.id) for event in signs if event.ts][:1])
-    began = max((ts for ts in boots if ts - EARLY_S <= victim.at), default=None)
+    began = max((ts for ts in boots if ts - SYSLOG_START_S <= victim.at), default=None)
     if began is None:
         return None
-    until = min((ts - EARLY_S for ts in boots if ts > began), default=inf)
+    until = min((ts - SYSLOG_START_S for ts in boots if ts > began), default=inf)
     ends = (span.ended for span in list_boot_spans(store, victim.node, began, until) if span.is_exact)
     boot = Boot(victim.node, began, next(ends, None))
     steps = read_unit_changes(
-        store, victim.node, boot.began - EARLY_S, min(until, victim.at + UNIT_SURVEY_S), with_mounts=True
+        store, victim.node, boot.began - SYSLOG_START_S, min(until, victim.at + UNIT_SURVEY_S), with_mounts=True
     )
     first_start = next((place for place, step in enumerate(steps) if step.action == "starting"), 0)
     return _BootLog(boot, boots[began], until, steps[first_start:]) if steps else None
@@ -110,7 +110,7 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
     """Return a unit that the boot did not start at all, if the log of that boot is complete."""
     store, boot = victim.failure.store, log.boot
     for name in _list_possible_names(tie):
-        if event := find_dropped_job(store, victim.node, name, boot.began - EARLY_S, boot.began + BOOT_S):
+        if event := find_dropped_job(store, victim.node, name, boot.began - SYSLOG_START_S, boot.began + BOOT_S):
             named = tie.unit._replace(step=tie.unit.step._replace(unit=name))
             return LateUnit(tie._replace(unit=named), "dropped", event.ts or boot.began, event.id)
     is_tied = tie.is_shown or bool(victim.lacks)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
 from pcmklog.common.times import measure_gap, require_time
-from pcmklog.common.windows import BASELINE_S, ROUNDING_S, SAME_ATTEMPT_S
+from pcmklog.common.windows import BASELINE_S, MOVE_S, ROUNDING_S, SAME_ATTEMPT_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
 
 Attempt = list[AgentError]
 
-MOVE_S = 60.0  # from the plan of a move to the last error that it explains, where its end is not logged
 PARAMETERS: dict[DeviceValue, tuple[str, ...]] = {
     "plug": ("plug", "port"),
     "login": ("username", "login"),
