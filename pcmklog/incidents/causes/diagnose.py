@@ -9,7 +9,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.common.times import is_between, unknown_first
-from pcmklog.common.windows import LOSS_DETECTION_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.aggravations import find_aggravations
 from pcmklog.incidents.causes.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
@@ -57,6 +57,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.user_causes import USER_CAUSES
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.changes.as_activities import TOOLS
@@ -535,7 +536,8 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     if subject.is_operation or finding.daemon:
         return True
     lost = list_loss_times(store, finding.node)
-    return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOSS_DETECTION_S for ts in lost)
+    latest = subject.until + find_loss_detection_s(store)
+    return finding.severity != "warning" and any(subject.since <= ts <= latest for ts in lost)
 
 
 def _list_circumstances(store: Store, subject: Subject) -> Iterator[AnyClaim]:

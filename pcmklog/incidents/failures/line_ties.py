@@ -8,12 +8,13 @@ from math import inf
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LOSS_DETECTION_S, ROUNDING_S
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.host.boots.unit_names import CONTROLLED
 from pcmklog.state.host.logs.lines import LogLine, add_earlier_lines, read_lines
 from pcmklog.state.host.logs.programs import is_kind, name_program
@@ -240,7 +241,7 @@ def _compile_names(names: Iterable[str]) -> re.Pattern[str]:
 
 
 def _is_node_lost(store: Store, subject: Subject) -> bool:
-    return any(subject.since <= ts <= subject.until + LOSS_DETECTION_S for ts in _list_ends(store, subject))
+    return any(subject.since <= ts <= subject.until + find_loss_detection_s(store) for ts in _list_ends(store, subject))
 
 
 def _list_ends(store: Store, subject: Subject) -> Iterator[float]:

@@ -20,6 +20,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
+from pcmklog.state.config.cluster_windows import find_fence_action_s
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence, select_departures
@@ -147,7 +148,8 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
 
 def _was_fenced_first(store: Store, found: UncleanStop, missed: float) -> bool:
     """Return whether a silent node was fenced before it booted, so that it may have run until then."""
-    fencing = _index_fencings(store).first(found.node, found.at, coalesce(found.back, missed + STONITH_TIMEOUT_S))
+    until = coalesce(found.back, missed + find_fence_action_s(store))
+    fencing = _index_fencings(store).first(found.node, found.at, until)
     if found.ending != "unasked" or fencing is None:
         return False
     return not read_returns(store)[found.node].find_first(["boot"], found.at, fencing.ts)

@@ -31,12 +31,12 @@ only after fencing.
 from collections.abc import Container, Iterator, Sequence
 from math import inf
 
-from pcmklog.common.windows import LOSS_DETECTION_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.lines import is_short_input
 from pcmklog.rules.ordering._breaks import Ending, UncleanStop, find_node_breaks, find_pacemakerd_breaks
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
@@ -114,7 +114,7 @@ def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
         if away.node in told or not (away.lost and away.fenced and away.booted) or away.fenced - away.lost < FLUSH_S:
             continue
         lines = [one for one in read_lines(store, away.node, -inf, away.booted - 1) if one.node == away.node]
-        if lines and 0 < away.lost - lines[-1].ts <= LOSS_DETECTION_S:
+        if lines and 0 < away.lost - lines[-1].ts <= find_loss_detection_s(store):
             yield Finding(
                 away.node,
                 f"Node {away.node} crashed, hung or lost power after {clock(lines[-1].ts)}. It logged nothing, not "

@@ -1,8 +1,9 @@
 """Recognise a fencing race: two nodes request each other's fencing, and may both go down before they log a result."""
 
-from pcmklog.common.windows import FENCING_RACE_S, STONITH_TIMEOUT_S
+from pcmklog.common.windows import FENCING_RACE_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
+from pcmklog.state.config.cluster_windows import find_fence_action_s
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.onset import read_timeout
 from pcmklog.state.placement.history import load_latest_cib
@@ -17,7 +18,7 @@ def find_crossing_request(store: Store, node: str, earliest: float, latest: floa
     The request has no result, because the node that would have logged it was fenced too.
     """
     requests = _index_requests(store)
-    for hit in requests.between([node], earliest - STONITH_TIMEOUT_S, latest):
+    for hit in requests.between([node], earliest - find_fence_action_s(store), latest):
         request: FencingRow = hit.request
         if request.outcome != "no result" or request.origin in (None, node):
             continue

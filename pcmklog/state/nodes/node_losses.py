@@ -11,11 +11,12 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.times import is_after, unknown_first
-from pcmklog.common.windows import FENCING_RACE_S, LOSS_DETECTION_S, LOSS_TO_FENCING_S, QUICK_REBOOT_S, SAME_MOMENT_S
+from pcmklog.common.windows import FENCING_RACE_S, LOSS_TO_FENCING_S, QUICK_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
@@ -187,6 +188,7 @@ class _LossDater:
 
     def __init__(self, store: Store) -> None:
         self._store = store
+        self._detection_s = find_loss_detection_s(store)
         self._nodes = [node.name for node in store.table("node")]
         self._tokens = TimeIndex(store.events("totem.token_lost"))
         self._warnings = TimeIndex(store.events("totem.token_late"))
@@ -290,7 +292,7 @@ class _LossDater:
 
     def _was_cut_off(self, node: str, missed: float | None, last: float | None) -> bool:
         """Return whether the log of a node ends with the loss of its network, which explains why it was missed."""
-        if missed is None or last is None or abs(missed - last) > LOSS_DETECTION_S:
+        if missed is None or last is None or abs(missed - last) > self._detection_s:
             return False
         return self._link_losses.has(node, last - SAME_MOMENT_S, last)
 
@@ -318,8 +320,8 @@ class _LossDater:
         peers = [node for node in self._nodes if node != signs.node]
         if noticed is not None:
             observers = [signs.departure.observer] if signs.departure else peers
-            rings = self._rings.between(observers, noticed - LOSS_DETECTION_S, noticed - SAME_MOMENT_S)
-            span = rings[-1].ts if rings else noticed - LOSS_DETECTION_S, noticed + 1
+            rings = self._rings.between(observers, noticed - self._detection_s, noticed - SAME_MOMENT_S)
+            span = rings[-1].ts if rings else noticed - self._detection_s, noticed + 1
             tokens = self._tokens.between(observers, *span) or self._tokens.between(peers, *span)
         elif signs.boot and not signs.fencing:  # it was up again before they had formed a membership without it
             tokens = self._tokens.between(
@@ -358,7 +360,7 @@ class _LossDater:
         if last is not None and search_from is not None and (begin := max(last, search_from - SAME_MOMENT_S)) < until:
             from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was lost
 
-            lines = read_lines(self._store, signs.node, begin, min(until, begin + LOSS_DETECTION_S))
+            lines = read_lines(self._store, signs.node, begin, min(until, begin + self._detection_s))
             last = max([last, *(line.ts for line in lines if line.node == signs.node)])
         return last
 

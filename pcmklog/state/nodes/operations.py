@@ -5,10 +5,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
-from pcmklog.common.windows import AFTERMATH_S, LOSS_DETECTION_S, LOSS_TO_PLAN_S, ROUNDING_S, SAME_LOSS_S
+from pcmklog.common.windows import AFTERMATH_S, LOSS_TO_PLAN_S, ROUNDING_S, SAME_LOSS_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row, sort_rows
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences, select_departures
@@ -76,12 +77,12 @@ def _collect_operations(store: Store) -> list[_Operation]:
             exits.append(_Operation("shutdown", row.node, row.began, ended, row.outcome, until))
     for absence in read_absences(store):
         if departures := select_departures(store, absence):
-            _add_absence(exits, sort_rows(departures, "ts", "event"))
+            _add_absence(exits, sort_rows(departures, "ts", "event"), find_loss_detection_s(store))
     returns = TimeIndex(make_row(id=0, node=absence.node, ts=absence.rejoined) for absence in read_absences(store))
     tries: dict[str, list[float]] = {}
     for row in sort_rows((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
-        tries[row.target] = [first if row.wanted - last <= LOSS_DETECTION_S else row.wanted, row.ended or row.wanted]
+        tries[row.target] = [first if row.wanted - last <= SLOW_REACTION_S else row.wanted, row.ended or row.wanted]
         if row.is_done:
             _add_fencing(exits, row, tries[row.target][0], returns)
     exits.extend(
@@ -92,14 +93,12 @@ def _collect_operations(store: Store) -> list[_Operation]:
     return exits
 
 
-def _add_absence(exits: list[_Operation], departures: list[Departure]) -> None:
+def _add_absence(exits: list[_Operation], departures: list[Departure], detection_s: float) -> None:
     """Add the departures of one absence to the shutdown of the node, or else as a fail-over."""
     first, events = departures[0], [row.event for row in departures]
     for out in exits:
-        if (out.kind, out.node) == (
-            "shutdown",
-            first.node,
-        ) and out.began - SAME_LOSS_S <= first.ts <= out.ended + LOSS_DETECTION_S:
+        is_own_shutdown = (out.kind, out.node) == ("shutdown", first.node)
+        if is_own_shutdown and out.began - SAME_LOSS_S <= first.ts <= out.ended + detection_s:
             out.events += events
             out.left = min(out.left, first.ts)
             return

@@ -3,8 +3,9 @@
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.common.windows import QUICK_REBOOT_S, SAME_MOMENT_S, STONITH_TIMEOUT_S
+from pcmklog.common.windows import QUICK_REBOOT_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
+from pcmklog.state.config.cluster_windows import find_fence_action_s
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import Absence, read_absences
@@ -130,9 +131,8 @@ def is_being_fenced(store: Store, state: NodeState) -> bool:
     last = next((row for row in reversed(read_fencings(store)) if row.target == state.node), None)
     if state.state != "member" or last is None or last.is_done or last.outcome == "failed":
         return False
-    return (
-        last.returned is None and (last.wanted or -inf) >= (find_coverage(store).find_end() or inf) - STONITH_TIMEOUT_S
-    )
+    earliest = (find_coverage(store).find_end() or inf) - find_fence_action_s(store)
+    return last.returned is None and (last.wanted or -inf) >= earliest
 
 
 def lacks_pacemaker(store: Store, absence: Absence) -> bool:

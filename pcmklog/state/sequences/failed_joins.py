@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
 
-from pcmklog.common.windows import JOIN_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers import daemons
+from pcmklog.state.config.cluster_windows import find_join_s
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.start_failure import PACEMAKER, FailedStart, FailureKind
 from pcmklog.store import Row, Store
@@ -36,7 +36,7 @@ def list_failed_joins(store: Store) -> Iterator[FailedStart]:
         events = index.between([run.node], began, until)
         if not events or any(map(shows_join, events)):
             continue
-        if found := _check_connections(events, began) or _check_wait(events, began, until):
+        if found := _check_connections(events, began) or _check_wait(events, began, until, find_join_s(store)):
             kind, since = found
             evidence = [event.id for event in events[:MAX_EVIDENCE]]
             if run.began_event is not None:
@@ -63,7 +63,7 @@ def _check_connections(events: Sequence[Row], began: float) -> tuple[FailureKind
     return None
 
 
-def _check_wait(events: Sequence[Row], began: float, until: float) -> tuple[FailureKind, float] | None:
+def _check_wait(events: Sequence[Row], began: float, until: float, join_s: float) -> tuple[FailureKind, float] | None:
     """Return how the controller waited for a DC and since when, if that took longer than usual."""
     kinds = group_rows(events, "kind")
     states, timeouts, delays = kinds["controller.state"], kinds["dc.timeout"], kinds["controller.start_delayed"]
@@ -75,9 +75,9 @@ def _check_wait(events: Sequence[Row], began: float, until: float) -> tuple[Fail
         return FailureKind.NO_DC_ELECTED, began
     if sum("own welcome" in event.text for event in kinds["dc.conflict"]) >= TRIES:
         return FailureKind.OWN_WELCOME_DISCARDED, began
-    if pending is not None and until - pending >= JOIN_S:
+    if pending is not None and until - pending >= join_s:
         return FailureKind.STAYED_PENDING, pending
-    if delays and not states and until - delays[0].ts >= JOIN_S:
+    if delays and not states and until - delays[0].ts >= join_s:
         return FailureKind.STAYED_STARTING, delays[0].ts
     return None
 

@@ -9,7 +9,7 @@ from dataclasses import astuple, replace
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import COMMAND_EFFECT_S, JOIN_S, OUTPUT_DELAY_S, ROUNDING_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.catalogue import make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.moves.attributes import cite_assignment
@@ -28,6 +28,7 @@ from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.attributes.history import get_time, has_fallen, read_history
 from pcmklog.state.config.changes import WORD, read_changes
+from pcmklog.state.config.cluster_windows import find_join_s
 from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
@@ -160,7 +161,7 @@ def _find_shutdown(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the shutdown of a node that the resource had to leave, as the command for it where there is one."""
     transition = plan.transition
     for node in sorted(transition.stops & plan.nodes):
-        commands = read_typed_commands(store, transition.ts - JOIN_S, transition.ts + ROUNDING_S, {node})
+        commands = read_typed_commands(store, transition.ts - find_join_s(store), transition.ts + ROUNDING_S, {node})
         stops = (one for one in commands if is_command_of_kind(one.subject, "stops_cluster", "reboots"))
         yield from (cite_activity(one, "trigger", "inferred") for one in stops)
         yield ShutdownRequested(role="trigger", **cite("logged", transition.event, transition.ts, node))
@@ -219,7 +220,7 @@ def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
 
 def _find_join(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the start of Pacemaker on a node of the plan, if this was the first plan since."""
-    began = plan.transition.ts - JOIN_S
+    began = plan.transition.ts - find_join_s(store)
     before = (one.ts for one in list_transitions(store, began, plan.since) if one.ts < plan.transition.ts)
     earlier = max(before, default=began)
     lives = [

@@ -1,7 +1,7 @@
 """Whether a node that fell silent left anything that may say why."""
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LOCAL_LOSS_REPORTS_S, LOSS_DETECTION_S
+from pcmklog.common.windows import LEAD_UP_S, LOCAL_LOSS_REPORTS_S
 from pcmklog.model import Finding
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.ends.pauses import find_pauses
@@ -34,7 +34,7 @@ def has_left_nothing(store: Store, fault: Finding) -> bool:
         return False
     times = [event.ts for event in store.events(*TRACES, node=node)]
     times += (pause.ended for pause in find_pauses(store) if pause.node == node and not pause.is_short)
-    if any(ts is None or at - LOSS_DETECTION_S <= ts <= onset.latest for ts in times):
+    if any(ts is None or at - LEAD_UP_S <= ts <= onset.latest for ts in times):
         return False
     last = read_lines(store, node, at - LAST_TRACE_S, at + LOCAL_LOSS_REPORTS_S)
     return not any(line.program == "kernel" or DRASTIC.search(line.message) for line in last)

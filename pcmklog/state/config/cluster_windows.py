@@ -1,0 +1,65 @@
+"""The time windows that the cluster's own timeouts decide, in seconds.
+
+The constants in `common/windows.py` cover the usual timeouts.  They are the lower bounds here, because the collected
+configuration can be newer than the logs, and because a bundle can lack the configuration.  If the nodes' files differ,
+the longest timeout counts.
+"""
+
+from pcmklog.common.windows import (
+    ELECTION_S,
+    FENCING_RESULT_S,
+    JOIN_S,
+    LOSS_DETECTION_S,
+    SAME_LOSS_S,
+    SAME_RESULT_S,
+    STONITH_TIMEOUT_S,
+)
+from pcmklog.parsers.cib.values import list_property_names, parse_duration_ms
+from pcmklog.state.config.config_files import parse_number
+from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.store import Store, once
+
+CONSENSUS_PER_TOKEN = 1.2  # Corosync's default for `totem.consensus`, as a multiple of the token timeout
+FENCER_ALLOWANCE = 1.2  # the fencer waits this multiple of a timeout for the node that runs the device
+CONSENSUS_SETTINGS = (
+    ("cmap", "runtime.config.totem.consensus"),
+    ("corosync.conf", "totem.consensus"),
+    ("cluster.conf", "totem.consensus"),
+)
+
+
+@once
+def find_loss_detection_s(store: Store) -> float:
+    """Return how long the peers can take to drop a silent node: the token timeout, and then the consensus timeout."""
+    longest_ms = max((_find_token_and_consensus_ms(store, node.name) for node in store.table("node")), default=0.0)
+    return max(LOSS_DETECTION_S, longest_ms / 1000 + SAME_LOSS_S)
+
+
+@once
+def find_fence_action_s(store: Store) -> float:
+    """Return how long a fence device or a watchdog can take to act on a request."""
+    timeouts = (_read_property_s(store, name) for name in ("fencing-timeout", "fencing-watchdog-timeout"))
+    return max(STONITH_TIMEOUT_S, *timeouts)
+
+
+def find_fencing_result_s(store: Store) -> float:
+    """Return how long the result of a fencing operation can take."""
+    return max(FENCING_RESULT_S, FENCER_ALLOWANCE * find_fence_action_s(store) + SAME_RESULT_S)
+
+
+@once
+def find_join_s(store: Store) -> float:
+    """Return how long a starting node can take to join: the wait for an existing DC, and then an election."""
+    return max(JOIN_S, _read_property_s(store, "dc-deadtime") + ELECTION_S)
+
+
+def _find_token_and_consensus_ms(store: Store, node: str) -> float:
+    token_ms = find_token_ms(store, node) or 0
+    configured = (parse_number(store.setting(file, path, node)) for file, path in CONSENSUS_SETTINGS)
+    return token_ms + next(filter(None, configured), CONSENSUS_PER_TOKEN * token_ms)
+
+
+def _read_property_s(store: Store, name: str) -> float:
+    """Return the longest value of a cluster property under its present or former name, or 0 if it has none."""
+    rows = (row for known in list_property_names(name) for row in store.settings("cib.xml", f"property.{known}"))
+    return max((parse_duration_ms(row.value or "") / 1000 for row in rows), default=0.0)
