@@ -14,6 +14,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
@@ -376,9 +377,7 @@ def _markdown(compared: Row) -> Iterator[str]:
     for title, heads, rows in _tables(compared):
         yield f"\n## {escape_markdown(title)}"
         if rows:
-            yield "\n" + as_table(
-                heads, ([escape_markdown(wording.shorten(cell, 300)) for cell in row] for row in rows[:MOST])
-            )
+            yield "\n" + as_table(heads, ([escape_markdown(shorten(cell, 300)) for cell in row] for row in rows[:MOST]))
         if len(rows) > MOST:
             yield f"\n*… and {len(rows) - MOST} more.*"
     if not _differ(compared):

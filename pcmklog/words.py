@@ -338,12 +338,6 @@ def shorten_at_character(text: str, limit: int) -> str:
     return text if len(text) <= limit else f"{text[: limit - 1].rstrip()}…"
 
 
-def shorten_at_word(text: str, limit: int) -> str:
-    """Return the whole words among the first `limit` characters, followed by three dots if the text goes on."""
-    head = text[:limit]
-    return text if text == head else f"{head.rpartition(' ')[0] or head} ..."
-
-
 def times(count: int) -> str:
     """Format a count of occurrences: `once`, `twice`, `7 times`."""
     return {1: "once", 2: "twice"}.get(count, f"{count} times")

@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.common.windows import DAY_S, HOUR_S, MINUTE_S
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
@@ -202,11 +203,6 @@ def flatten_texts(texts: Sequence[str]) -> list[str]:
 def format_log_line(text: object) -> str:
     """Return a log line for quoting: on one line, and truncated if it is very long."""
     return shorten(flatten_text(str(text or "")), LOG_LINE)
-
-
-def shorten(text: str, limit: int) -> str:
-    """Truncate text to `limit` characters, ending it with an ellipsis if it was cut."""
-    return text if len(text) <= limit else text[: max(limit - 1, 0)] + "…"
 
 
 def _visible(char: str) -> str:

@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import get_args
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.query.evidence.types import EvidenceLists, ListName, UnrankedLists, UnrankedRow
 from pcmklog.report.data.postmortem.types import LeadRow
-from pcmklog.report.wording import flatten_text, format_timestamp, shorten
+from pcmklog.report.wording import flatten_text, format_timestamp
 from pcmklog.words import list_first
 
 SIZE, SMALLEST = 16_000, 2_000  # bytes

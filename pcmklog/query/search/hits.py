@@ -10,6 +10,7 @@ import numpy as np
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.line_copies import TIME_AND_HOST, CopyCounter
@@ -22,7 +23,7 @@ from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.known_values import fold_case
-from pcmklog.report.wording import LOG_LINE, flatten_text, shorten
+from pcmklog.report.wording import LOG_LINE, flatten_text
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.store import Row, Store
 from pcmklog.words import natural

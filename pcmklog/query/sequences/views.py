@@ -5,6 +5,7 @@ import io
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.blocks.model import plain
@@ -13,7 +14,6 @@ from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
 from pcmklog.report.sequences.timing import format_offset, format_seconds
-from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.text.lines import paint_line, style_text, wrap_line
 
 LIST_COLUMNS = (

@@ -14,8 +14,8 @@ from itertools import chain, islice
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
 from pcmklog.query.sql.questions import QueryResult
-from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
 

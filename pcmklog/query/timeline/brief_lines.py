@@ -3,10 +3,11 @@
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.line_copies import CopyCounter
 from pcmklog.report.blocks.quotations import condense_line
-from pcmklog.report.wording import flatten_text, shorten
+from pcmklog.report.wording import flatten_text
 from pcmklog.words import local
 
 BRIEF_LIMIT = 20  # lines, unless the user sets another limit

@@ -6,10 +6,10 @@ from math import ceil, floor
 from textwrap import wrap
 from typing import Any
 
+from pcmklog.common.text_fit import shorten_to_width
 from pcmklog.query.timeline.time_parser import format_exact_time
 from pcmklog.query.transitions.differences import is_resource_or_node
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
-from pcmklog.report.text.cells import shorten_to_width
 from pcmklog.report.text.commands import wrap_shell_command
 from pcmklog.report.wording import escape_json_controls, flatten_text, format_count
 from pcmklog.words import Zone, format_iso, local

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import wording
 
 PieceKind = Literal["text", "name", "command", "quote", "citation"]
@@ -121,7 +122,7 @@ def read_text(text: str) -> Text:
 
 def shorten_plainly(value: object, limit: int = 300) -> Text:
     """Return a value from the input as a text on one line, of at most `limit` characters."""
-    return plain(wording.shorten(wording.flatten_text(str(value)), limit))
+    return plain(shorten(wording.flatten_text(str(value)), limit))
 
 
 def join_texts(*texts: Text, separator: str = " ") -> Text:

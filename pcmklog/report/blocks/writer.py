@@ -7,6 +7,7 @@ from itertools import groupby
 from typing import Literal
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.code_blocks import LIST_MARKER, TABLE_ROW, split_code
 from pcmklog.report.blocks.model import (
@@ -52,7 +53,7 @@ MAX_QUOTE = 300  # characters; the citation leads to the rest
 def _make_quote(message: str) -> Piece:
     """Return a quotation without its own full stop, because it stands within a sentence."""
     text = message if message.endswith("..") else message.removesuffix(".")
-    return Piece(wording.shorten(text, MAX_QUOTE), "quote")
+    return Piece(shorten(text, MAX_QUOTE), "quote")
 
 
 def _classify_line(line: str) -> Literal["paragraph", "numbered", "bulleted", "table"]:

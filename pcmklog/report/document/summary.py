@@ -6,7 +6,8 @@ It has the record, a proven cause or else the comparisons, and the steps.  Timel
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.report import facts, wording
+from pcmklog.common.text_fit import shorten
+from pcmklog.report import facts
 from pcmklog.report.blocks.model import (
     Block,
     Document,
@@ -124,7 +125,7 @@ def _select_evidence(account: Account) -> list[ListedLine]:
         return []  # without a cause, the evidence only repeats those lines and the result of the operation
     by_message: dict[str, ListedLine] = {}
     for line in account.list_evidence_lines():
-        by_message.setdefault(line.text, line._replace(text=wording.shorten(line.text, MAX_QUOTED_CHARACTERS)))
+        by_message.setdefault(line.text, line._replace(text=shorten(line.text, MAX_QUOTED_CHARACTERS)))
     return [*by_message.values()]
 
 

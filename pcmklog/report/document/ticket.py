@@ -5,7 +5,7 @@ A ticket has a size limit, so both documents can be built in shorter forms.
 
 from collections.abc import Iterator
 
-from pcmklog.report import wording
+from pcmklog.common.text_fit import shorten
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.postmortem.types import PasteLine
@@ -31,7 +31,7 @@ def _shorten_excerpt(report: Report) -> Report:
     """Return a report in which only the key line of an excerpt has its full length."""
 
     def shorten_row(row: PasteLine) -> PasteLine:
-        line = {**row["evidence"], "text": wording.shorten(row["evidence"]["text"] or "", LINE_LENGTH)}
+        line = {**row["evidence"], "text": shorten(row["evidence"]["text"] or "", LINE_LENGTH)}
         return row if row["is_gravest"] else {**row, "evidence": line}
 
     postmortem = report["postmortem"]

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple, cast
 from jinja2 import Environment
 from markupsafe import Markup
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, upstream, wording
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.data import finding_order
@@ -256,6 +257,7 @@ def make_jinja_environment() -> Environment:
         "EVIDENCE": EVIDENCE,
         "LINES_HEADING": LINES_HEADING,
         "format_text": format_text,
+        "shorten": shorten,
         "spell_plainly": spell_plainly,
         "opens": format_line_link,
         "time": format_time,

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -79,7 +80,7 @@ def _list_cited_line(writer: Writer, entry: Entry) -> ListedLine:
         return listed
     if len(whole) > MAX_WHOLE_MESSAGE and quoted != whole:
         before, _, after = whole.partition(quoted)
-        before, after = wording.shorten(before, MAX_CONTEXT), wording.shorten(after, MAX_CONTEXT)
+        before, after = shorten(before, MAX_CONTEXT), shorten(after, MAX_CONTEXT)
         return listed._replace(text=f"{before}{quoted}{after}")
     return listed if quoted in listed.text else listed._replace(text=whole)
 

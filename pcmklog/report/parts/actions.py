@@ -4,6 +4,7 @@ from collections.abc import Container, Mapping, Sequence
 from itertools import groupby
 from typing import Any
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
@@ -259,7 +260,7 @@ def summarize_dropped_steps(report: Report) -> list[str]:
     if any(replaces_steps(incident, "now") for incident in postmortem["incidents"]):
         advised = {command for step in steps for command in COMMAND.findall(step)}
         steps += (step for step in _list_work_steps(postmortem) if advised.isdisjoint(COMMAND.findall(step)))
-    return [wording.shorten(wording.flatten_text(step), MAX_DROPPED_STEP) for step in steps]
+    return [shorten(wording.flatten_text(step), MAX_DROPPED_STEP) for step in steps]
 
 
 def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:

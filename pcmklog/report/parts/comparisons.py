@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.incidents.comparisons.similarity import find_other_value
-from pcmklog.report import wording
 from pcmklog.report.blocks.model import (
     Block,
     ListedLine,
@@ -72,7 +72,7 @@ def _list_last_lines(account: Account, comparisons: Comparisons) -> list[ListedL
     marked = []
     for row, line in zip(rows, lines, strict=True):
         is_context = has_marks and not row["is_new"]
-        text = wording.shorten(line.text, MAX_USUAL_LINE if is_context else MAX_LINE)
+        text = shorten(line.text, MAX_USUAL_LINE if is_context else MAX_LINE)
         mark = "+" if row["is_new"] else " " if has_marks else ""
         if not _is_withdrawn(account, line):
             marked.append(ListedLine(line.citation, line.time if has_times else "", text, mark))
@@ -82,7 +82,7 @@ def _list_last_lines(account: Account, comparisons: Comparisons) -> list[ListedL
 def _list_new_lines(account: Account, lines: Sequence[Row]) -> Iterator[ListedLine]:
     for line in map(account.writer.list_line, lines):
         if not _is_withdrawn(account, line):
-            yield line._replace(text=wording.shorten(line.text, MAX_LINE))
+            yield line._replace(text=shorten(line.text, MAX_LINE))
 
 
 def _write_values(account: Account, comparisons: Comparisons) -> list[Block]:

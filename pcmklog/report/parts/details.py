@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -108,7 +109,7 @@ def write_unrecognised_errors(report: Report) -> list[Block]:
 
 def _describe_error(row: Row) -> Text:
     kind = f"{row.get('daemon') or wording.UNKNOWN} {row.get('level') or ''}".strip()
-    message = Piece(wording.shorten(str(row.get("text") or ""), LINE_LENGTH), "command")
+    message = Piece(shorten(str(row.get("text") or ""), LINE_LENGTH), "command")
     opening = Piece(f"{kind}, {times(int(row.get('count') or 1))}: ")
     return [opening, message, Piece(" ("), cite_line(row.get("evidence") or {}), Piece(")")]
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -138,7 +139,7 @@ def _write_evidence(finding: Row) -> list[Block]:
 
 
 def _list_line(line: Row) -> ListedLine:
-    return ListedLine(cite_line(line), "", wording.shorten(truncate_line(str(line.get("text") or "")), LINE_LENGTH))
+    return ListedLine(cite_line(line), "", shorten(truncate_line(str(line.get("text") or "")), LINE_LENGTH))
 
 
 def _describe_finding(finding: Row) -> Text:

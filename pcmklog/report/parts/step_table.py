@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from pcmklog.report import wording
+from pcmklog.common.text_fit import shorten
 from pcmklog.report.blocks.model import (
     Block,
     ListedLine,
@@ -46,7 +46,7 @@ def write_table(writer: Writer, table: StepTable, quoted: Sequence[ListedLine] =
     lines = []
     for line in table["lines"]:
         text = shorten_header(line["text"])
-        lines.append(ListedLine(writer.locate(line), "", wording.shorten(text, MAX_QUOTED), FIRST_DIFFERENCE))
+        lines.append(ListedLine(writer.locate(line), "", shorten(text, MAX_QUOTED), FIRST_DIFFERENCE))
     places = {line.citation.text for line in quoted}
     texts = {line.text for line in quoted}  # another copy of the log may be quoted
     is_repeated = all(line.citation.text in places or line.text in texts for line in lines)

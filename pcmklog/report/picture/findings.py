@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, wording
 from pcmklog.report.data import finding_order as order
@@ -73,4 +74,4 @@ def find_focus_range(marks: Sequence[FindingMark]) -> tuple[int, int] | None:
 
 
 def _shorten(text: object) -> str:
-    return wording.shorten(wording.flatten_text(str(text or "")), MAX_TEXT)
+    return shorten(wording.flatten_text(str(text or "")), MAX_TEXT)

@@ -7,6 +7,7 @@ since 1970.  Lanes and nodes are identified by their index, and the whole cluste
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.blocks.writer import Writer
@@ -165,7 +166,7 @@ class _Plot:
                 self._add_lane(self.nodes[name], "lines", name)
 
     def _spell(self, prose: Prose) -> str:
-        return wording.shorten(spell_plainly(flatten_pieces(self._writer.resolve(prose))), MAX_TEXT)
+        return shorten(spell_plainly(flatten_pieces(self._writer.resolve(prose))), MAX_TEXT)
 
     def _place_bar(self, lane: int, bar: Bar) -> PlotBar:
         since = read_time(bar["began"])

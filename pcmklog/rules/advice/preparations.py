@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from pcmklog.common import packaged
+from pcmklog.common.text_fit import shorten_at_word
 from pcmklog.model import Goal
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import map_hosts
@@ -11,7 +12,7 @@ from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.state import obstacles
 from pcmklog.state.obstacles import Obstacle
 from pcmklog.store import Store
-from pcmklog.words import fill_placeholders, list_first, shorten_at_word
+from pcmklog.words import fill_placeholders, list_first
 
 
 def list_preparations(goal: Goal, state: FinalState) -> Iterator[tuple[str, Mapping[str, str]]]:

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common import packaged
+from pcmklog.common.text_fit import shorten_at_word
 from pcmklog.model import Goal
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED
 from pcmklog.rules.advice.final_state import FinalState
@@ -21,7 +22,7 @@ from pcmklog.rules.advice.runbook import (
 )
 from pcmklog.state.placement.consequences import name_service
 from pcmklog.state.placement.needs import collect_reachable, map_successors
-from pcmklog.words import fill_placeholders, list_first, shorten_at_word
+from pcmklog.words import fill_placeholders, list_first
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource

@@ -15,6 +15,7 @@ from enum import Enum, auto
 from itertools import chain
 from typing import NamedTuple
 
+from pcmklog.common.text_fit import shorten_at_word
 from pcmklog.common.times import measure_gap, unknown_first
 from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -30,7 +31,7 @@ from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.disruptions import STABLE_CLUSTER_S, find_disruptions
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, shorten_at_word, times
+from pcmklog.words import NOBODY, clock, times
 
 BURST_WINDOW_S = 60.0
 MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen

@@ -2,8 +2,8 @@
 
 import pytest
 
+from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.blocks.model import plain
-from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.text.lines import paint_line, style_text, wrap_line
 
 
