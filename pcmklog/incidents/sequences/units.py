@@ -134,35 +134,58 @@ def _map_layer_times(columns: Sequence[SequenceUnits], name: str) -> dict[int, U
 
 def _list_late_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator[tuple[str, Overlap]]:
     """Yield the services and mounts that were not ready when the failed operation began."""
-    store, node = units.store, units.sequence.node
-    starting = {unit.step.name for unit in list_starting_units(store, node, failure.at)}
-    boots = list_boot_spans(store, node, units.since, units.until)
-    boot_ended = min((boot.ended for boot in boots if boot.is_exact), default=failure.at + BOOT_S if boots else -inf)
-    ends = {name: times.done for name, times in units.times.items() if times.done is not None}
-    restarts = store.events("unit.restart_scheduled", node=node)
-    restarted = {event.fields.get("unit") for event in restarts if units.since <= (event.ts or inf) <= units.until}
-    margin = 0.0 if failure.resource else ROUNDING_S  # most units start in the same second as Corosync
-    for name, times in [*units.times.items()]:
-        step = units.steps[name]
-        if not _is_of_host(store, step, (".service", ".mount")):
-            continue
-        is_of_boot = times.first <= max(boot_ended, failure.began) or name in restarted
+    startup = _Startup(units, failure)
+    for name in [*units.times]:
+        if _is_of_host(units.store, units.steps[name], (".service", ".mount")) and (overlap := startup.judge(name)):
+            yield name, overlap
+
+
+class _Startup:
+    """What systemd was doing on a node around a failure during its startup."""
+
+    def __init__(self, units: SequenceUnits, failure: SequenceFailure) -> None:
+        store, node = units.store, units.sequence.node
+        self._units, self._failure = units, failure
+        self._starting = {unit.step.name for unit in list_starting_units(store, node, failure.at)}
+        boots = list_boot_spans(store, node, units.since, units.until)
+        assumed_end = failure.at + BOOT_S if boots else -inf
+        self._boot_ended = min((boot.ended for boot in boots if boot.is_exact), default=assumed_end)
+        self._ends = {name: times.done for name, times in units.times.items() if times.done is not None}
+        restarts = store.events("unit.restart_scheduled", node=node)
+        in_sequence = (event for event in restarts if event.ts is not None and units.since <= event.ts <= units.until)
+        self._restarted = {event.fields.get("unit") for event in in_sequence}
+
+    def judge(self, name: str) -> Overlap | None:
+        """Return in which way a unit was not ready; None if it was ready, or is unrelated to the boot."""
+        times, failure = self._units.times[name], self._failure
+        is_restarted = name in self._restarted
+        is_of_boot = is_restarted or times.first <= max(self._boot_ended, failure.began)
         is_unfinished = times.done is None or times.done > failure.at
-        if is_unfinished and (name in starting or (times.began is None and is_of_boot)):
-            yield name, "starting"
-        elif times.first > failure.at:
-            # A queued job begins when another one ends.  A timer or an administrator starts a unit at any time.
-            has_waited = any(0 <= times.first - ts <= ROUNDING_S for other, ts in ends.items() if other != name)
-            if (is_of_boot and has_waited) or name in restarted:
-                yield name, "queued"
-        elif times.done is None or times.has_failed:
-            continue
-        elif failure.began + margin < times.done <= failure.at and is_of_boot:
-            yield name, "late"
-        elif times.done <= failure.began and not step.is_base_system:
-            units.add_readiness(name)
-            if (units.times[name].ready or -inf) > failure.began:
-                yield name, "unready"
+        may_have_begun = name in self._starting or (times.began is None and is_of_boot)
+        if is_unfinished and may_have_begun:
+            return "starting"
+        if times.first > failure.at:
+            was_queued = is_restarted or (is_of_boot and self._follows_other_job(name))
+            return "queued" if was_queued else None
+        if times.done is None or times.has_failed:
+            return None
+        return self._judge_finished(name, times.done, is_of_boot=is_of_boot)
+
+    def _follows_other_job(self, name: str) -> bool:
+        """Return whether a unit began as another job ended.  A timer or an administrator starts a unit at any time."""
+        began = self._units.times[name].first
+        return any(0 <= began - ended <= ROUNDING_S for other, ended in self._ends.items() if other != name)
+
+    def _judge_finished(self, name: str, done: float, *, is_of_boot: bool) -> Overlap | None:
+        units, failure = self._units, self._failure
+        margin = 0.0 if failure.resource else ROUNDING_S  # most units start in the same second as Corosync
+        if is_of_boot and failure.began + margin < done <= failure.at:
+            return "late"
+        if done > failure.began or units.steps[name].is_base_system:
+            return None
+        units.add_readiness(name)
+        ready = units.times[name].ready
+        return "unready" if ready is not None and ready > failure.began else None
 
 
 def _list_stopped_units(units: SequenceUnits, failure: SequenceFailure) -> Iterator[tuple[str, Overlap]]:

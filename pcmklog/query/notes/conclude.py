@@ -71,7 +71,7 @@ def conclude_notes(
     """
     authors = [*dict.fromkeys(text for section in sections for text in _list_additions(section, "author"))]
     by_model = bool(authors) and authors[0].lower().startswith(MODEL_AUTHOR)
-    if by_model:
+    if by_model:  # a model never gets to see a secret
         secrets = knows_secrets = False
     reader = FileReader(done.store, None if secrets else Redactor(done.store))
     checker = CitationChecker(reader, list_files(done.store, done.bundle.links, list), knows_secrets=knows_secrets)
@@ -80,19 +80,18 @@ def conclude_notes(
     conclusions = [*map(write, group_sections(report, sections, writer.warn))]
     checker.locate_quotations()
     writer.warn_of_unverified()
-    for warning in (warning for section in sections for warning in section.warnings):
-        writer.warn(*warning)
+    for section in sections:
+        for line, text in section.warnings:
+            writer.warn(line, text)
     edits = writer.select_edits(sections, by_model=by_model)
     if not (conclusions or edits):
         writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
-    bylines = [field for section in sections for field in section.select("byline")]
-    for field in (field for field in bylines if by_model or not is_removal(field.text)):
-        writer.warn(field.line, 'The only value is "Byline: none", which a model cannot use. The line is ignored.')
+    omits_byline = writer.check_bylines(sections, by_model=by_model)
     warnings = sorted(writer.warnings, key=lambda warning: warning["line"])
     if by_model:
         return {"author": authors[0], "by_model": True, "conclusions": conclusions, "warnings": warnings}
     notes: CaseNotes = {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
-    if any(is_removal(field.text) for field in bylines):
+    if omits_byline:
         notes["omits_byline"] = True
     if edits:
         notes["edits"] = edits
@@ -119,6 +118,14 @@ class _Writer:
             if not citation["verified"]:
                 omitted = f"{citation['source']} is not verified, so the customer's post-mortem omits it."
                 self.warn(number, f"{omitted} {citation['problem']}")
+
+    def check_bylines(self, sections: Sequence[Section], *, by_model: bool) -> bool:
+        """Return whether the notes remove the byline, and warn about each "Byline" line that has no effect."""
+        bylines = [field for section in sections for field in section.select("byline")]
+        ignored = [field for field in bylines if by_model or not is_removal(field.text)]
+        for field in ignored:
+            self.warn(field.line, 'The only value is "Byline: none", which a model cannot use. The line is ignored.')
+        return len(ignored) < len(bylines)
 
     def select_edits(self, sections: Sequence[Section], *, by_model: bool) -> list[PartEdit]:
         """Return the edits of the finished post-mortem.  A model could use them to remove the warnings about it."""

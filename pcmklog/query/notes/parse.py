@@ -201,19 +201,22 @@ class _Parser:
             last.text = f"{last.text}\n{item.marker} {item.text}".lstrip()
 
     def _add_text(self, number: int, text: str, *, is_item: bool = False, is_apart: bool = False) -> None:
+        """Add a line to the last field, or begin a new field.  A line that `is_apart` follows an empty line."""
         last = self._last or self._open(UNKNOWN, number, "")
         is_beside_code = bool(COMMAND.fullmatch(text)) or last.text.endswith("`")
+        is_new_paragraph = is_apart and not is_beside_code  # a command belongs to the sentence before it
+        continues_title = self._is_below_title and not (is_item or is_beside_code)
         if not last.text:
             last.line, last.text = number, text
-        elif last.label in PROSE and (TABLE_ROW.match(text) or TABLE_ROW.match(last.text.rpartition("\n")[2])):
+        elif _is_in_table(last, text):
             last.text += f"\n\n{text}" if is_apart else f"\n{text}"
-        elif self._is_below_title and not (is_item or is_beside_code):
+        elif continues_title:
             last.text = f"{last.text.removesuffix(':')}: {text}"
-        elif is_apart and last.label in (*PROSE, *STEPS) and not (is_beside_code or _has_unknown_label(text)):
+        elif is_new_paragraph and _takes_paragraph(last, text):
             last.text += f"\n\n{text}"
-        elif last.label in ("author", "byline") or (is_apart and not is_beside_code):
+        elif is_new_paragraph or last.label in ("author", "byline"):
             self._open_unlabelled(number, text)
-        elif is_item or (last.label in ONE_LINE and ENTRY.match(text)):
+        elif is_item or _is_next_entry(last, text):
             self._open(last.label, number, text)
         else:
             last.text += ("\n" if is_beside_code else " ") + text
@@ -233,3 +236,19 @@ class _Parser:
         self._last = Field(label, number, text)
         self.sections[-1].fields.append(self._last)
         return self._last
+
+
+def _is_in_table(field: Field, text: str) -> bool:
+    """Return whether a line is a row of a table in a text, or follows one, so that its line break matters."""
+    last_line = field.text.rpartition("\n")[2]
+    return field.label in PROSE and bool(TABLE_ROW.match(text) or TABLE_ROW.match(last_line))
+
+
+def _takes_paragraph(field: Field, text: str) -> bool:
+    """Return whether a paragraph continues a field, and is not meant to begin one with a misspelt label."""
+    return field.label in (*PROSE, *STEPS) and not _has_unknown_label(text)
+
+
+def _is_next_entry(field: Field, text: str) -> bool:
+    """Return whether a line is the next entry of a list that has one entry on each line."""
+    return field.label in ONE_LINE and bool(ENTRY.match(text))

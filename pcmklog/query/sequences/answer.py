@@ -1,7 +1,7 @@
 """Answer `pcmklog sequences` in the shape of its JSON view, from a report in which nothing is masked yet."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
@@ -70,7 +70,11 @@ def ask_sequences(
     entries = list_sequence_entries(list_timed_sequences(report), report)
     rows = {f"s{row.id}": row for row in list_sequences(done.store)}
     nodes = [*dict.fromkeys((*(node["name"] for node in report["nodes"]), *(entry["node"] for entry in entries)))]
-    head = {"schema": SCHEMA, "timezone": done.store.zone.name, "display_timezone": report["display_timezone"]}
+    head: dict[str, Any] = {
+        "schema": SCHEMA,
+        "timezone": done.store.zone.name,
+        "display_timezone": report["display_timezone"],
+    }
     head["unread"] = facts.describe_incompleteness(report)
     if name and name not in nodes and name.lower() in rows:
         if wanted:
@@ -82,19 +86,32 @@ def ask_sequences(
         name = None
     names = [*filter(None, [name]), *(wanted.nodes if wanted else ())]
     chosen = {node for each in names for node in _resolve_nodes(done.store, each, nodes, len(rows))} or {*nodes}
+    return head | _list_sequences(done, report, entries, chosen, wanted)
+
+
+def _list_sequences(
+    done: Examined | SavedAnalysis,
+    report: Report,
+    entries: Sequence[dict[str, Any]],
+    nodes: Collection[str],
+    wanted: Wanted | None,
+) -> dict[str, Any]:
+    """Return the entries and the step tables of some nodes' sequences in the wanted time range."""
     since, until = _resolve_times(done, wanted)
 
     def is_wanted(node: str, began: str, ended: str | None) -> bool:
-        return node in chosen and (until is None or began <= until) and (since is None or (ended or began) >= since)
+        is_too_late = until is not None and began > until
+        is_too_early = since is not None and (ended or began) < since
+        return node in nodes and not (is_too_late or is_too_early)
 
     entries = [entry for entry in entries if is_wanted(entry["node"], entry["began"], entry["ended"])]
     tables = StepTables(done.store, done.findings, done.parts)
-    records = [*rows.values(), *tables.attempts]
-    records = [one for one in records if is_wanted(one.node, format_iso(one.began) or "", format_iso(one.ended))]
+    records = [*list_sequences(done.store), *tables.attempts]
+    records = [row for row in records if is_wanted(row.node, format_iso(row.began) or "", format_iso(row.ended))]
     with use_report_zone(report):
         found = [*islice(list_overview(tables, report, records), MAX_TABLES + 1)]
-    listed = {"sequences": add_origins(done.store, entries), "has_more_tables": len(found) > MAX_TABLES}
-    return {**head, **listed} | describe_tables(done.store, found[:MAX_TABLES])
+    listed: dict[str, Any] = {"sequences": add_origins(done.store, entries), "has_more_tables": len(found) > MAX_TABLES}
+    return listed | describe_tables(done.store, found[:MAX_TABLES])
 
 
 def _resolve_times(done: Examined | SavedAnalysis, wanted: Wanted | None) -> tuple[str | None, str | None]:

@@ -33,26 +33,45 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     quoted = [line for entry in (*entries, *postmortem["lines"]) for line in entry["lines"]]
     _add_conclusions(report, notes, events)
     if not postmortem["incidents"]:
-        if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
-            postmortem["result"], postmortem["mood"] = NOT_FOUND_BY_RULES, "warned"
-            note_case.keep_open_work(postmortem)
-        note_case.withdraw_review_title(report)
-    if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
+        _revise_review(report, notes)
+    if notes.get("by_model"):  # a model's conclusion withdraws nothing else that the rules found or ask for
         return
-    rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
-    repeats = {name for row in postmortem["overview"] if not rejected.isdisjoint(row["ids"]) for name in row["ids"]}
-    explains_case = any(one.get("is_whole_case") and one["is_established"] for one in notes["conclusions"])
-    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
-        if "cause" not in incident.get("noted", {}) and (explains_case or incident["id"] in repeats):
-            withdraw_cause(incident, events[incident["id"]], "" if explains_case else REJECTED_ELSEWHERE)
+    explains_case = any(own.get("is_whole_case") and own["is_established"] for own in notes["conclusions"])
+    _withdraw_causes(postmortem, notes, events, explains_case=explains_case)
     if explains_case:
         note_case.withdraw_interpretations(postmortem)
     note_case.withdraw_replaced(postmortem)
     _recount_open_errors(report, notes, quoted)
-    is_settled = (one["grade"] == "cause" and "cause" in one.get("noted", {}) for one in postmortem["incidents"])
-    if postmortem["incidents"] and (explains_case or all(is_settled)):  # no further data is needed to find a cause
+    are_causes_known = explains_case or all(map(_has_noted_cause, postmortem["incidents"]))
+    if postmortem["incidents"] and are_causes_known:  # no further data is needed to find a cause
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
         postmortem["needed"], postmortem["requests"] = [], []
+
+
+def _revise_review(report: Report, notes: CaseNotes) -> None:
+    """Keep a report without incidents from calling the cluster healthy if the author has found a fault."""
+    postmortem = report["postmortem"]
+    if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
+        postmortem["result"], postmortem["mood"] = NOT_FOUND_BY_RULES, "warned"
+        note_case.keep_open_work(postmortem)
+    note_case.withdraw_review_title(report)
+
+
+def _withdraw_causes(
+    postmortem: Postmortem, notes: CaseNotes, events: Mapping[str, str], *, explains_case: bool
+) -> None:
+    """Withdraw the automatic causes that the notes contradict, unless the author gave the incident a cause."""
+    rejected = {conclusion["incident"] for conclusion in notes["conclusions"] if conclusion["rejected"]}
+    # The incidents in one row of the overview have the same cause, so a rejection applies to all of them.
+    repeats = {name for row in postmortem["overview"] if not rejected.isdisjoint(row["ids"]) for name in row["ids"]}
+    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
+        is_contradicted = explains_case or incident["id"] in repeats
+        if is_contradicted and "cause" not in incident.get("noted", {}):
+            withdraw_cause(incident, events[incident["id"]], "" if explains_case else REJECTED_ELSEWHERE)
+
+
+def _has_noted_cause(incident: Incident) -> bool:
+    return incident["grade"] == "cause" and "cause" in incident.get("noted", {})
 
 
 def _add_conclusions(report: Report, notes: CaseNotes, events: Mapping[str, str]) -> None:

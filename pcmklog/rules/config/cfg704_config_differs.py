@@ -106,27 +106,38 @@ def config_differs(store: Store) -> Iterator[Finding]:
     if splits := builds.list_encryption_splits(store):
         # A comparison would advise copying the file of the unencrypted nodes, with which these nodes cannot join.
         yield from (report_split(store, split) for split in splits)
-        return
-    for kind in ("corosync.conf", "cluster.conf"):
-        files = [file for file in config_files.read_files(store, kind) if not is_file_refused(store, file)]
-        files = [file for file in files if file.node not in date_removals(store)]
-        own = {file.node: read_shared_settings(file) for file in files if file.node is not None}
-        keys = sorted({key for facts in own.values() for key in facts})
-        different = [key for key in keys if len({get_shared_value(facts, key) for facts in own.values()}) > 1]
-        if _is_encryption_equal_by_default(store, files):
-            different = [key for key in different if key not in builds.ENCRYPTION_SETTINGS]
-        if len(own) > 1 and different:
-            finding = _finding(store, kind, own, different)
-            if kind == "corosync.conf":
-                finding = _tie_to_exit(store, finding, own, different)
-                finding = finding if finding.at else _tie_to_isolation(store, finding, own, different)
-                if finding.at is None and (edited := _date_later_edit(store, own)):
-                    finding = replace(finding, at=edited, extra={"dated by": "edit"})
-                finding = _keep_own_settings(finding, files)
-            yield finding
-            return
-    yield from _said(store)
-    yield from _report_wrong_names(store)
+    elif finding := _compare_copies(store, "corosync.conf") or _compare_copies(store, "cluster.conf"):
+        yield finding
+    else:
+        yield from _said(store)
+        yield from _report_wrong_names(store)
+
+
+def _compare_copies(store: Store, kind: str) -> Finding | None:
+    """Return the finding for the copies of one file, if they differ in a setting that all nodes must share."""
+    files = [file for file in config_files.read_files(store, kind) if not is_file_refused(store, file)]
+    files = [file for file in files if file.node not in date_removals(store)]
+    by_node = {file.node: read_shared_settings(file) for file in files if file.node is not None}
+    different = _list_different_keys(by_node.values())
+    if _is_encryption_equal_by_default(store, files):
+        different = [key for key in different if key not in builds.ENCRYPTION_SETTINGS]
+    if not different:
+        return None
+    finding = _finding(store, kind, by_node, different)
+    if kind != "corosync.conf":
+        return finding
+    # A difference has no time of its own.  It takes that of its effect, or else that of the edit that made it.
+    finding = _tie_to_exit(store, finding, by_node, different)
+    if not finding.at:
+        finding = _tie_to_isolation(store, finding, by_node, different)
+    if finding.at is None and (edited := _date_later_edit(store, by_node)):
+        finding = replace(finding, at=edited, extra={"dated by": "edit"})
+    return _keep_own_settings(finding, files)
+
+
+def _list_different_keys(copies: Collection[SharedSettings]) -> list[str]:
+    keys = sorted({key for settings in copies for key in settings})
+    return [key for key in keys if len({get_shared_value(settings, key) for settings in copies}) > 1]
 
 
 def _is_encryption_equal_by_default(store: Store, files: list[config_files.ConfigFile]) -> bool:

@@ -209,42 +209,48 @@ def _undo_network(
 
 
 def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
-    """Return the inverse of the best change, for all paths to which its command did the same."""
+    """Return the inverse of the best change."""
     change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
+    if change.kind == "written" and hit.need.part == "login rules":
+        return [_advise_login_rules(failure, hit, values)]
     if change.kind == "written":
-        is_of_logins = hit.need.part == "login rules"
-        return [_advise_login_rules(failure, hit, values)] if is_of_logins else _advise_edit(failure, harm, hit, values)
+        return _advise_edit(failure, harm, hit, values)
     if change.kind == "setting":
-        form = find_software(change.target).settings
-        folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
-        return [
-            make_remedy(
-                "setting", finding, values | {"target": change.detail, "file": posixpath.join(folder, form["file"])}
-            )
-        ]
-    is_of_pacemaker = harm.name == "Pacemaker" and (change.kind == "copied" or (change.kind == "owner" and harm.reason))
-    if change.kind == "installed" or is_of_pacemaker:  # its error's step says more
+        file = _find_settings_file(change.target, harm)
+        return [make_remedy("setting", finding, values | {"target": change.detail, "file": file})]
+    is_explained_by_error = change.kind == "copied" or (change.kind == "owner" and harm.reason)
+    if change.kind == "installed" or (harm.name == "Pacemaker" and is_explained_by_error):
+        # The step for the logged error says more than the inverse of the change.
         return [] if harm.reason else [make_remedy(change.kind, finding, values)]
     if hit.need.part == "carrier":
         return [make_remedy("addresses-flushed" if change.call.program == "ip" else "network-restarted", finding)]
-    own = [change, *(one for one in list_effects(change.activity) if find_hit(one, harm))]
-    known = footprints.find_account(failure.resource) if failure.resource else ""
-    account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
-    user = (hit.need.part in ("pid", "process") and hit.need.source) or harm.name
-    targets = sorted({one.target for one in own if one.kind == change.kind})
-    usual = failure.subject.software.account.get("default", "")
-    remedy = advise_undo(
-        failure.store, finding, Damage(change, hit.need, user, targets, account, failure.mounts, usual)
-    )
-    if {one.kind for one in own} >= {"mode", "owner"}:
-        return [
-            replace(
-                remedy,
-                step=fill_placeholders(get_step("undo-access"), {"below": " and all below" * change.is_recursive}),
-            )
-        ]
-    return [remedy]
+    return [_undo_effects(failure, harm, hit)]
+
+
+def _find_settings_file(software: str, harm: Harm) -> str:
+    """Return the path of the file in which a service keeps the settings that its clients change."""
+    form = find_software(software).settings
+    folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
+    return posixpath.join(folder, form["file"])
+
+
+def _undo_effects(failure: Failure, harm: Harm, hit: Hit) -> Remedy:
+    """Return the step that takes a change back, for all needed paths to which its command did the same."""
+    change = hit.change
+    effects = [change, *(effect for effect in list_effects(change.activity) if find_hit(effect, harm))]
+    targets = sorted({effect.target for effect in effects if effect.kind == change.kind})
+    configured_account = footprints.find_account(failure.resource) if failure.resource else ""
+    account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), configured_account)
+    is_process = hit.need.part in ("pid", "process")
+    user = hit.need.source if is_process and hit.need.source else harm.name
+    usual_account = failure.subject.software.account.get("default", "")
+    damage = Damage(change, hit.need, user, targets, account, failure.mounts, usual_account)
+    remedy = advise_undo(failure.store, failure.finding, damage)
+    if {effect.kind for effect in effects} >= {"mode", "owner"}:  # restoring only one of the two would not help
+        below = " and all below" if change.is_recursive else ""
+        return replace(remedy, step=fill_placeholders(get_step("undo-access"), {"below": below}))
+    return remedy
 
 
 def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str]) -> Remedy:

@@ -89,7 +89,6 @@ def _add_mark(cell: Cell, finding: Finding, at: float) -> None:
 def _mark_result(column: Column, fault: SequenceFault, subjects: Sequence[str]) -> None:
     """Mark a step that failed.  `subjects` are all daemons or resources that failed in this way."""
     finding, model = fault.finding, fault.model
-    proof = None if fault.is_repeated else next(iter(finding.evidence), None)
     at = coalesce(fault.at, column.sequence.ended)
     if model.is_effect and (marked := column.list_marked()):  # it only confirms what another cell shows
         column.cells[marked[0][0]].findings.append(finding.id)
@@ -98,10 +97,19 @@ def _mark_result(column: Column, fault: SequenceFault, subjects: Sequence[str]) 
         _add_mark(_mark_end(column, run), finding, coalesce(run.ended, at))
         return
     stops = column.cells.get(DAEMONS_STOPPED)
-    if model.is_end and stops and stops.mark and get_role(fault.subject) in PACEMAKER_CHILDREN:
+    is_end_of_child = model.is_end and get_role(fault.subject) in PACEMAKER_CHILDREN
+    if is_end_of_child and stops and stops.mark:
         stops.findings.append(finding.id)  # that cell already says that daemons failed
         return
+    _write_result(column, fault, subjects, at)
+
+
+def _write_result(column: Column, fault: SequenceFault, subjects: Sequence[str], at: float) -> None:
+    """Add the result of a failed step to the cell of that step, and mark the cell."""
+    finding, model = fault.finding, fault.model
+    proof = None if fault.is_repeated else next(iter(finding.evidence), None)
     cell = _get_cell(column, _find_row(column, fault), fault.step)
+    # The cell of a failed resource operation already has the result, so it needs no further words.
     is_failed_operation = cell.mark is not None and cell.mark.finding is None and cell.mark.urgency is Urgency.FAILURE
     template = model.result if model.cell is None else model.cell
     if cell.absence and model.cell_if_missing:
