@@ -34,31 +34,38 @@ from pcmklog.words import listing
 LOG_PLUGINS = frozenset({"logs", "pacemaker", "corosync"})  # of sos
 
 
-def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) -> Iterator[MissingInput]:
-    """Yield the requests for the first incident that has any."""
-    for incident in () if is_excerpt(store) else incidents:
-        if incident.diagnosis is None:
-            continue
-        remedied = (remedy.failure for remedy in incident.diagnosis.remedies)
-        faults = filter(None, (*remedied, incident.prolonging))
-        fault = next(filter(is_operation, faults), incident.root)
-        if not (fault.node and is_valid("node", fault.node)) or incident.is_answered or lacks_logs(store, fault.node):
-            continue
-        found: list[MissingInput] = []
-        causes = [claim for claim in incident.diagnosis.select("cause") if not isinstance(claim, Found | NoPlace)]
-        if not causes and any(finding.severity in GRAVE for finding in incident.findings):
-            found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
-            last_lines = incident.comparison.last_lines if incident.comparison else ()
-            # A program that has logged why it gave up leaves nothing to look for in the rest of the host.
-            has_said_why = any(one.is_new and reports_fatal_error(one.line.message) for one in last_lines)
-            if is_operation(fault) and not (has_said_why or is_killed(fault.quote)):
-                found += _ask_for_service(store, fault)
-        elif incident.diagnosis.reason in DENIED and is_operation(fault):
-            is_explained = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
-            found += () if is_explained else _ask_for_user_ids(store, fault)
-        if found:
-            yield from found
-            return
+def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) -> list[MissingInput]:
+    """Return the requests for the first incident that has any."""
+    if is_excerpt(store):
+        return []
+    return next(filter(None, ([*_list_requests(store, incident)] for incident in incidents)), [])
+
+
+def _list_requests(store: Store, incident: IncidentReport) -> Iterator[MissingInput]:
+    if (diagnosis := incident.diagnosis) is None or incident.is_answered:
+        return
+    faults = filter(None, (*(remedy.failure for remedy in diagnosis.remedies), incident.prolonging))
+    fault = next(filter(is_operation, faults), incident.root)
+    # If the node has no logs at all, `missing_files.py` asks for them first.
+    if not fault.node or not is_valid("node", fault.node) or lacks_logs(store, fault.node):
+        return
+    causes = [claim for claim in diagnosis.select("cause") if not isinstance(claim, Found | NoPlace)]
+    is_severe = any(finding.severity in GRAVE for finding in incident.findings)
+    has_known_act = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
+    if is_severe and not causes:
+        if fault.at:
+            yield from _ask_for_whole_logs(store, fault.node, fault.at)
+        if _needs_service_data(incident, fault):
+            yield from _ask_for_service(store, fault)
+    elif diagnosis.reason in DENIED and is_operation(fault) and not has_known_act:
+        yield from _ask_for_user_ids(store, fault)
+
+
+def _needs_service_data(incident: IncidentReport, fault: Finding) -> bool:
+    """Return whether a service's files could explain its failure: it was not killed, and did not log why it gave up."""
+    last_lines = incident.comparison.last_lines if incident.comparison else ()
+    has_said_why = any(last.is_new and reports_fatal_error(last.line.message) for last in last_lines)
+    return is_operation(fault) and not (has_said_why or is_killed(fault.quote))
 
 
 def _ask_for_whole_logs(store: Store, node: str, at: float) -> Iterator[MissingInput]:

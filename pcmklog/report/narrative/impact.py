@@ -16,7 +16,7 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.impact.leftovers import lacks_services
 from pcmklog.report.narrative import findings, unnoticed_errors
-from pcmklog.report.narrative.clauses.claims import describe_claim
+from pcmklog.report.narrative.clauses.claims import describe_claim, describe_idle_services
 from pcmklog.report.narrative.clauses.outages import group_alike
 from pcmklog.report.narrative.clauses.waits import describe_main_wait
 from pcmklog.report.narrative.context import IncidentContext
@@ -317,21 +317,31 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
         yield [OUTAGE_NOT_SHOWN]
         return
     for claim in case.report.impact:
-        if not isinstance(claim, NoOutage):
-            continue
-        if claim.is_orderly and not (claim.left_stopped or claim.unplaced or claim.open_stops):
-            yield [NO_OUTAGE]
-        elif claim.owners and not (claim.unplaced or claim.left_stopped):
-            yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
-        elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
-            yield unmarked(describe_claim(replace(claim, effect="")))
-        elif not (claim.is_vacuous or case.select_findings(load_graph().unreachable)):
-            yield [NO_OUTAGE if claim.are_services_logged else _word_unlogged_services(case)]
-        elif claim.is_vacuous and not case.is_excerpt:
-            lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
-            for primary in lone:
-                template = "The logs show no outage of the primary of `<name>` on `<node>`"
-                yield say(template, name=primary.resource, node=primary.node)
+        if isinstance(claim, NoOutage):
+            yield _describe_idle_services(claim) or _describe_running_services(case, claim)
+
+
+def _describe_idle_services(claim: NoOutage) -> Prose:
+    """Return the sentence for services that did not run during an incident, although it has no outage of its own."""
+    has_stayed_down = bool(claim.unplaced or claim.left_stopped)
+    if claim.is_orderly and not (has_stayed_down or claim.open_stops):
+        return [NO_OUTAGE]
+    if claim.owners and not has_stayed_down:
+        return say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
+    return unmarked(describe_idle_services(claim))
+
+
+def _describe_running_services(case: IncidentContext, claim: NoOutage) -> Prose:
+    """Return that no service was down, as far as the logs can show that."""
+    if not claim.is_vacuous:
+        if case.select_findings(load_graph().unreachable):  # a service ran, but its clients could not reach it
+            return []
+        return [NO_OUTAGE if claim.are_services_logged else _word_unlogged_services(case)]
+    if case.is_excerpt:
+        return []
+    template = "The logs show no outage of the primary of `<name>` on `<node>`"
+    lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
+    return join_sentences(say(template, name=primary.resource, node=primary.node) for primary in lone)
 
 
 def _word_unlogged_services(case: IncidentContext) -> str:

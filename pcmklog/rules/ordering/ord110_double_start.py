@@ -20,6 +20,7 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -165,15 +166,24 @@ def _finding(store: Store, group: list[DatedEvent], said: dict[int, list[int]]) 
 
 def _find_start_by_hand(store: Store, node: str, refused: float) -> DatedEvent | None:
     """Return the start of a Corosync while its unit was not active, if the one that was refused is the unit's."""
-    kinds = ("unit.starting", "unit.started", "unit.stopped", "unit.failed")
-    of_unit = [e for e in store.dated_events(*kinds, node=node) if e.ts <= refused and name_service(e) == "Corosync"]
-    # The unit fails after the refusal, but a timestamp of whole seconds can date that failure earlier.
-    of_unit = [event for event in of_unit if event.kind != "unit.failed" or refused - event.ts >= 1]
-    if not of_unit or of_unit[-1].kind != "unit.starting" or refused - (tried := of_unit[-1].ts) > START_REFUSAL_S:
+    if not (events := _list_unit_events(store, node, refused)):
         return None
-    if of_unit[1:] and of_unit[-2].kind in ("unit.starting", "unit.started"):
+    *earlier, attempt = events
+    if attempt.kind != "unit.starting" or refused - attempt.ts > START_REFUSAL_S:
+        return None
+    previous = earlier[-1] if earlier else None
+    if previous and previous.kind in ("unit.starting", "unit.started"):  # the unit itself ran the first Corosync
         return None
     # Within one second, the IDs give the order of the events.
-    since = (of_unit[-2].ts, of_unit[-2].id) if of_unit[1:] else (tried - EPISODE, 0)
-    starts = [e for e in store.dated_events("corosync.started", node=node) if since < (e.ts, e.id) and e.ts < tried - 1]
-    return starts[-1] if starts else None
+    since = (previous.ts, previous.id) if previous else (attempt.ts - EPISODE, 0)
+    starts = store.dated_events("corosync.started", node=node)
+    manual = [start for start in starts if since < (start.ts, start.id) and start.ts < attempt.ts - ROUNDING_S]
+    return manual[-1] if manual else None
+
+
+def _list_unit_events(store: Store, node: str, refused: float) -> list[DatedEvent]:
+    """Return the starts, stops and failures of Corosync's unit before a refusal."""
+    events = store.dated_events("unit.starting", "unit.started", "unit.stopped", "unit.failed", node=node)
+    before = (event for event in events if event.ts <= refused and name_service(event) == "Corosync")
+    # The unit fails after the refusal, but a timestamp of whole seconds can date that failure earlier.
+    return [event for event in before if event.kind != "unit.failed" or refused - event.ts >= ROUNDING_S]

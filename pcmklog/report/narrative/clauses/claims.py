@@ -83,8 +83,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started, status=claim.status)
         case observed.NoOutage():
-            told = _describe_open_stops(claim.open_stops) if claim.open_stops else _describe_no_outage(claim)
-            return " ".join(filter(None, (claim.effect, told)))
+            return " ".join(filter(None, (claim.effect, describe_idle_services(claim))))
         case observed.ServicesMoved():
             return describe_moves(claim.outages)
         case observed.PrimaryLost():
@@ -142,8 +141,10 @@ def _describe_open_stops(moves: Sequence[Move]) -> str:
     )
 
 
-def _describe_no_outage(claim: observed.NoOutage) -> str:
+def describe_idle_services(claim: observed.NoOutage) -> str:
     """Return which services did not run although the incident has no outage; nothing if all of them ran."""
+    if claim.open_stops:
+        return _describe_open_stops(claim.open_stops)
     if names := claim.unplaced:
         who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
         return f"{who} left with no node to run on; these logs do not show when this began."

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.incidents.causes.moves.takeover import Blocker, split_blockers
+from pcmklog.incidents.causes.moves.blockages import Blocker, split_blockers
 from pcmklog.state.nodes.away import Away
 from pcmklog.state.sequences.failed_starts import FailedStart
 from pcmklog.state.sequences.start_failure import FailureKind
