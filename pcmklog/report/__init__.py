@@ -1,5 +1,10 @@
 """The reports: views of one dictionary, which is the JSON report.
 
+    narrative/ -> data/ -> parts/ -> document/ -> text/, markdown/ and html/
+
+`narrative/` words the analysis, and `data/` builds the dictionary.  `parts/` and `document/` select and arrange its
+content.  `facts.py` and `wording.py` have the lookups and formats that all views share.
+
 Each view is a module with `render(report, ...)`, a pure function of the dictionary.  Views are imported when they are
 asked for: the terminal does not need jinja2.
 """

@@ -14,7 +14,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import NO_OUTAGE, OUTAGE_UNKNOWN
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.prose import unmarked
-from pcmklog.report.parts.fallback import write_fallback
+from pcmklog.report.parts.account import write_fallback
 from pcmklog.report.wording import flatten_text
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState

@@ -3,17 +3,20 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
+from typing import NamedTuple
 
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.incidents.causes.questions import Case, WhyFailed
 from pcmklog.incidents.causes.timeouts import find_interval
-from pcmklog.incidents.causes.utterances import Utterance, list_utterances
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.agent_lines import find_agent_name, guess_software, is_of_agent, read_meaning
 from pcmklog.incidents.failures.concern import Concern
 from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Harm, Kind, Success
+from pcmklog.incidents.failures.line_ties import load_vocabulary
+from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch
 from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
 from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS
@@ -21,9 +24,13 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.facts import Software, find_software
+from pcmklog.parsers.software.meanings import LineMeaning
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources import failures
+from pcmklog.store import Store
 
 NOT_TRIED = ("unit.dependency_failed", "unit.job_failed", "unit.job_deleted")
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
@@ -187,3 +194,38 @@ def _name_failed_unit(finding: Finding, events: Sequence[Event]) -> str | None:
     writers = (one.daemon for one in events if one.level in ERROR_LEVELS or one.kind in FAILED_STARTS)
     programs = (name for one in (finding.daemon, *writers) if one for name in (one, daemons.get_family(one)))
     return next((name for name in (*units, *programs) if name in footprints.load_footprints()["daemon"]), None)
+
+
+# ---------------------------------------------------------------------- lines with a meaning
+# The lines of a failed operation that have a meaning, with the agent that they belong to.
+
+
+class Utterance(NamedTuple):
+    """A line of an `agent` or of its service, or the reason that the cluster recorded for the result."""
+
+    text: str
+    meaning: LineMeaning
+    agent: str
+    proof: int | Line | None
+    at: float | None
+
+    @property
+    def software(self) -> Software:
+        """What the file of the agent says."""
+        return find_software(self.agent)
+
+
+def list_utterances(store: Store, finding: Finding, lines: Sequence[Telling], agent: str = "") -> list[Utterance]:
+    """Return what has a meaning other than noise, the most telling first; the `agent` is looked up unless given."""
+    own = [one.line for one in lines if one.is_cause]
+    said = [(line.message, is_of_agent(line.program), line.proof, line.ts) for line in own]
+    agent = agent or find_agent_name([*(line.program for line in own), finding.quote])
+    agent = agent or Arguments(EvidenceEvents(store, [finding]), finding).get("agent") or ""
+    software = find_software(agent) if agent or not finding.quote else guess_software(finding.quote)
+    is_wording = not load_vocabulary("results").search(finding.quote)  # else it is the cluster's name of a result
+    quoted = [(finding.quote, is_wording, next(iter(finding.evidence), None), finding.at)] if finding.quote else []
+    return [
+        Utterance(text, meaning, agent or software.name, proof, at)
+        for text, is_agent, proof, at in (*said, *quoted)
+        if (meaning := read_meaning(software, text, is_of_agent=is_agent)) and meaning.means != "noise"
+    ]

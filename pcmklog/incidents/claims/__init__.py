@@ -1,6 +1,7 @@
 """The claims that an incident is made of: values with a basis and evidence.
 
-`wording/claims.py` words those of `observed.py`, and `wording/conclusions.py` those of `concluded.py`.
+`observed.py` has what was logged, and `concluded.py` what the diagnosis derives.  `grades.py` tells causes from
+symptoms.  `report/narrative/` puts the claims into words.
 """
 
 from pcmklog.incidents.claims.concluded import Conclusion

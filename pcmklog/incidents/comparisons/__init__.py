@@ -6,5 +6,5 @@ with a good one, using `last_lines.py` and `similarity.py`.  `selection.py` adds
 `collect.py` makes those lists, which `pcmklog evidence` prints in full.  `focus.py` says what failed and when.
 `changed.py`, `differs.py`, `new.py` and `stands.py` each make one list, whose entries are the leads of `lead.py`.
 A lead is ranked by the names that it shares with what failed (`changes/needs.py`), by its rarity (`rarity.py`) and by
-its nearness to a symptom.  Changes are ranked by `changes/ranking.py` instead.  `wording.py` puts a lead into words.
+its nearness to a symptom.  Changes are ranked by `changes/ranking.py` instead.
 """

@@ -3,7 +3,6 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from pcmklog.incidents.claims.base import Role
 from pcmklog.model import Line
 
 
@@ -19,9 +18,3 @@ class Obstacle(NamedTuple):
     proof: int | Line
     at: float | None
     fix: str = ""
-
-    @property
-    def role(self) -> Role:
-        """It is proven by two signs, and possible by one."""
-        count = sum(self.signs.values())
-        return "cause" if count > 1 else "candidate" if count else "clue"

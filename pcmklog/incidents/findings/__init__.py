@@ -1,1 +1,1 @@
-"""What is added to single findings: their evidence, caveats and aftermath, and which are saved or accepted."""
+"""What is known about single findings: their evidence, caveats, effects, lessons and roles, and which are saved."""

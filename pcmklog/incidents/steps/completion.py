@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
+from math import inf
 
 from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.claims.grades import is_root_cause
@@ -26,14 +27,16 @@ from pcmklog.incidents.steps.lasting_harms import (
     list_ways_back,
 )
 from pcmklog.incidents.steps.stack import advise_on_hung_shutdown, advise_on_stack
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding, Goal
-from pcmklog.rules.advice.plan import Action, Stage
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
+from pcmklog.model import GRAVE, Finding, Goal
+from pcmklog.rules.advice.plan import Action, Plan, Stage
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS
 from pcmklog.state.host.boots.remote_boots import is_executor_started
+from pcmklog.state.nodes.roster import find_cluster_stop, map_last_states
 from pcmklog.store import Store
 
 MAX_HARMS = 4  # of each sort
+ENTRY = "start-stopped-cluster"
 
 
 def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
@@ -114,3 +117,46 @@ def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], cho
             actions.append(Action(step, restores=not is_restored(store, report), is_completion=True))
             given.update(step.command_lines)
     return actions
+
+
+# ---------------------------------------------------------------------- a stopped cluster
+# Add the start of a cluster that was stopped on all nodes after an incident.
+#
+# The stop may have been intended, so the step is conditional.  It changes nothing else about the incident.
+
+
+def add_cluster_start(
+    store: Store, report: IncidentReport, actions: Sequence[Action], *, is_over: bool
+) -> list[Action] | None:
+    """Return the actions with the start of the cluster; None if it was not stopped, or the actions already start it."""
+    if report.incident.severity not in GRAVE or is_paste(store) or list_started(actions):
+        return None
+    stopped = find_cluster_stop(store)
+    if stopped is None or stopped < (report.incident.began or -inf):
+        return None
+    if not is_over and any(action.restores and action.step.has_guide for action in actions):
+        return None  # the guide says when to start the nodes
+    step = render_step(store, Finding(min(map_last_states(store)), ""), get_step(ENTRY), {})
+    if step is None:
+        return None
+    earlier = (own._replace(restores=(own.restores and not is_over) or _needs_downtime(own)) for own in actions)
+    return [*earlier, Action(step, origin=(ENTRY,))]
+
+
+def keep_next_step(plan: Plan, without_start: Plan) -> Plan:
+    """Return a plan in which the steps of the start count as stopgaps, because they repair nothing."""
+    known = {action.step.text for action in without_start.actions}
+    of_start = (Stage.RUNBOOK, Stage.GOAL)
+    return Plan(
+        [
+            action._replace(is_stopgap=True)
+            if action.step.text not in known and (action.stage in of_start or action.origin == (ENTRY,))
+            else action
+            for action in plan.actions
+        ]
+    )
+
+
+def _needs_downtime(action: Action) -> bool:
+    """Return whether a repair would interrupt a running cluster, so that it belongs before the start."""
+    return action.stage == Stage.REPAIR and (action.step.effect == "interrupts" or action.step.has_guide)

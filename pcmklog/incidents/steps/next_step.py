@@ -7,21 +7,23 @@ from math import inf
 
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.grades import ACTS
+from pcmklog.incidents.claims.grades import ACTS, is_symptom
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
+from pcmklog.incidents.findings.lessons import find_lesson
+from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.steps.action import drop_searches, is_restored, render_step
+from pcmklog.incidents.steps.action import drop_searches, is_plain_start, is_restored, render_step
 from pcmklog.incidents.steps.choice import choose_repairs
 from pcmklog.incidents.steps.completion import (
     MAX_HARMS,
+    add_cluster_start,
     complete_actions,
+    keep_next_step,
 )
 from pcmklog.incidents.steps.done import find_step_done, map_vain_cleanups
-from pcmklog.incidents.steps.prevention import list_lessons
 from pcmklog.incidents.steps.remedies import CLEANUP, CLEANUP_OF_NODE, advise_recovery
-from pcmklog.incidents.steps.stopped_cluster import add_cluster_start, keep_next_step
 from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
@@ -189,3 +191,23 @@ def _advise_way_back(store: Store, report: IncidentReport) -> Iterator[Action]:
             if any(advise_recovery(store, [replace(ban, resources=(name,), operation="start")]))
         ]
     yield from (Action(step, origin=("_advise_way_back",)) for step in steps[:MAX_HARMS] if step)
+
+
+# ---------------------------------------------------------------------- prevention
+# Choose the one sentence that says how to keep a proven cause from recurring.
+
+
+def list_lessons(report: IncidentReport, plan: Plan) -> list[str]:
+    """Return at most one lesson.  It is that of the cause itself, or else the general one of the cause's rule."""
+    if report.grade != "cause":
+        return []
+    remedies = report.diagnosis.remedies if report.diagnosis else ()
+    if lessons := [remedy.prevention for remedy in remedies if remedy.prevention and remedy.is_proven]:
+        return lessons[:1]
+    # A start ends the outage, but does not correct the procedure that caused it.
+    is_only_started = is_plain_start(next(iter(report.root.steps), None)) and not any(one.step for one in remedies)
+    needs_lesson = is_only_started and report.root.code in load_finding_roles()["wrong_procedures"]
+    if not needs_lesson and (plan.actions or any(remedy.needs_no_step for remedy in remedies)):
+        return []  # a general lesson would add nothing to the answer for this case
+    faults = (fault for fault in (report.prolonging, report.root) if fault and not is_symptom(fault))
+    return [lesson for fault in faults if (lesson := find_lesson(fault, "prevent"))][:1]

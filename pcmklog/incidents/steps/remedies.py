@@ -11,7 +11,7 @@ from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
+from pcmklog.incidents.failures.subjects import BLOCKING, describe_subject, is_operation
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
@@ -22,12 +22,12 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.done import clears_failure, has_booted, is_supplied, list_cleanup_names
-from pcmklog.incidents.steps.free_space import protect_database_files
 from pcmklog.incidents.trace import get_recorder
-from pcmklog.model import Finding
+from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
-from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.next_step import find_first_safe_step, prefix_step
 from pcmklog.rules.advice.plan import Action
 from pcmklog.rules.advice.render import GOAL, parse_goal
 from pcmklog.rules.advice.runbook import STARTS
@@ -36,7 +36,7 @@ from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.host.actions.activities import read_effects, read_typed_commands
 from pcmklog.state.nodes.run_index import has_pacemaker_started
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import find_input, load_cib, load_latest_cib
 from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, listing
@@ -51,6 +51,7 @@ COROSYNC_FILES = "/etc/corosync/"
 MOVE_S = 600.0  # from a move to the operation that fails
 LOOKS_AT_MOUNT = frozenset(("list-mount-users", "list-loop-devices", "list-mount-tree"))
 """The commands that show something only on the node on which a file system is mounted."""
+SHOW_FREE_SPACE = "show-free-space"
 
 
 @dataclass
@@ -217,3 +218,23 @@ def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
     remembered = (one for one in blocked if not has_booted(store, one.node, one.until or one.at or inf))
     if left := [one for one in remembered if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
         yield CLEANUP_OF_NODE if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEANUP
+
+
+# ---------------------------------------------------------------------- freeing disk space
+# Warn against deleting the files of a database in a step that frees disk space.
+
+
+def protect_database_files(store: Store, step: AdviceStep, remedy: Remedy, failure: Finding) -> AdviceStep:
+    """Return a step that frees space behind the warning of the database that failed, or else of each one in the CIB."""
+    if SHOW_FREE_SPACE not in step.commands or step.effect == "reads":
+        return step
+    subject = describe_subject(store, failure)
+    warning = subject.software.full_disk if subject else ""
+    warning = warning or find_software(remedy.values.get("program", "")).full_disk or _join_configured_warnings(store)
+    return prefix_step(warning, step) if warning else step
+
+
+def _join_configured_warnings(store: Store) -> str:
+    cib = load_latest_cib(store)
+    warnings = (resource.software.full_disk for resource in cib.resources.values()) if cib else ()
+    return " ".join(dict.fromkeys(filter(None, warnings)))

@@ -29,16 +29,14 @@ from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
-from pcmklog.report.data.coverage import build_coverage_keys
+from pcmklog.report.data.coverage import build_coverage_keys, list_unchecked_rules
 from pcmklog.report.data.environment import describe_bundle, describe_cluster, describe_nodes
 from pcmklog.report.data.expected_messages import list_expected_messages
 from pcmklog.report.data.file_list import add_cited_sources, build_source_keys
-from pcmklog.report.data.impact import describe_impact
+from pcmklog.report.data.impact import describe_down_services, describe_impact
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.report.data.left_down import describe_down_services
 from pcmklog.report.data.lines.applications import LineFilter, allow_any_line, make_line_filter
-from pcmklog.report.data.lines.withheld_changes import withhold_changes
-from pcmklog.report.data.lines.withheld_events import withhold_timelines
+from pcmklog.report.data.lines.withheld import withhold_changes, withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import describe_others, describe_planned, describe_work
@@ -57,7 +55,6 @@ from pcmklog.report.data.span import build_span
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.data.types import Report
-from pcmklog.report.data.unchecked_rules import list_unchecked_rules
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict, write_verdict
 from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problems, write_line_entries

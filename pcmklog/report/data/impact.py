@@ -1,24 +1,35 @@
 """The keys `impact` and `present`: what the incidents did to services, and the state that services and nodes end in."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.impact.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Evidence, Section
+from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.report.data.services import serialize_outage
 from pcmklog.report.narrative.clauses.claims import describe_claim, describe_end_states
+from pcmklog.report.narrative.clauses.outages import MAX_NODES
 from pcmklog.report.narrative.clauses.waits import (
     describe_parts,
 )
 from pcmklog.state.resources.activities import Wait
+from pcmklog.state.resources.left_down import DownService, Fate
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
-from pcmklog.words import format_iso
+from pcmklog.words import format_iso, list_first, natural
 
 MAX_ROWS = 500
 MAX_WAITS = 100  # of one outage, the longest
+MAX_LISTED = 8
+SENTENCES: Mapping[Fate, str] = {
+    "down": "{names} {was} still down at the end of these logs.",
+    "unpromoted": "{names} had no promoted instance at the end of these logs.",
+    "stopped": "{names} {was} stopped cleanly, and not started again in these logs.",
+    "removed": "{names} {was} stopped and removed from the configuration.",
+    "unseen": "{names} stopped, and these logs show no later start.",
+}
 
 
 def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: Sequence[str]) -> Section:
@@ -102,3 +113,27 @@ def build_wait_rows(waits: Sequence[Wait], read_line: Callable[[int], Evidence |
             }
         )
     return rows
+
+
+# ---------------------------------------------------------------------- services that stay down
+# The sentences on services that are down in the end, with which every view of a report opens.
+
+
+def describe_down_services(services: Sequence[DownService], reports: Sequence[IncidentReport]) -> Iterator[Entry]:
+    """Yield a sentence for each fate, without the services that the first incident opens with."""
+    claims = (claim for report in reports[:1] for claim in report.main_outages if not claim.is_earlier)
+    first = [claim.outage for claim in claims if claim.outage.ended is None]
+    told = (
+        {name for row in first for name in row.resources}
+        if len({row.resource for row in first}) <= MAX_NODES
+        else set()
+    )
+    harmed = {row.resource for report in reports for row in report.incident.outages if row.ended is None}
+    by_fate: dict[Fate, list[str]] = {fate: [] for fate in SENTENCES}
+    for name, resources, fate in services:
+        if told.isdisjoint(resources):
+            by_fate["down" if fate == "stopped" and harmed.intersection(resources) else fate].append(name)
+    for fate, names in by_fate.items():
+        if names:
+            listed = list_first(sorted(names, key=natural), MAX_LISTED)
+            yield make_entry(SENTENCES[fate].format(names=listed, was="were" if names[1:] else "was"))

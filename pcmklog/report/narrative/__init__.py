@@ -1,6 +1,7 @@
-"""Word the reports, in three steps.
+"""Put the analysis into words.  Sentences are made here, after everything has been decided.
 
-The modules of this directory word each incident as sentences with typed spans, from its claims.  Start with `build.py`.
-`keys/` fills the rest of the key `postmortem`, so all of this is masked together with the JSON report.
-`parts/` turns that report into the printed parts, under the headings of `headings.py`.
+The modules of this directory word each incident as sentences with typed spans (`prose.py`).  Start with `build.py`.
+`clauses/` has the plain phrases from which those sentences are built.  `plain.py` gives the sentences without markup.
+
+`report/data/` stores the sentences in the JSON report, and `report/parts/` prints them from there.
 """

@@ -10,10 +10,9 @@ from pcmklog.report.data.postmortem.types import NOTES, Entry, Incident, NotedPa
 from pcmklog.report.narrative.types import NOT_ESTABLISHED
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_steps import replace_steps
-from pcmklog.report.notes.note_timeline import merge_plain_timeline
 from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
 from pcmklog.report.notes.restatements import withdraw_chart_labels
-from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events
+from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events, merge_plain_timeline
 
 DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evidence", "key_lines", "nearby", "worse"
 ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "essential_steps", "repair_steps", "for_engineer"

@@ -1,8 +1,9 @@
 """Decide what a document says about one incident: its narrative, with the parts that an author has replaced."""
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
+from typing import Any
 
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.code_blocks import extract_opening
@@ -27,15 +28,16 @@ from pcmklog.report.data.postmortem.types import (
     is_concluded,
 )
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Prose
+from pcmklog.report.narrative.prose import unmarked
+from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Narrative, Outcome, Prose
 from pcmklog.report.notes.restatements import EntryTraces, is_edited, trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event, select_added_events
 from pcmklog.report.notes.withdrawal import restates_any, restates_elsewhere
-from pcmklog.report.parts.fallback import NO_DETAILS, write_fallback
 from pcmklog.report.parts.timeline_rows import KeyedEvent, select_shown_rows
 
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
+NO_DETAILS = "This report does not give the details of the cause."
 
 
 class Account:
@@ -219,3 +221,39 @@ def split_accounts(accounts: Sequence[Account]) -> tuple[list[Account], list[Acc
     if sum(bool(account.narrative["downtime"]) for account in small) > MAX_SMALL_OUTAGES:
         small = [account for account in small if not account.narrative["downtime"]]
     return [account for account in accounts if account not in small], small
+
+
+# ---------------------------------------------------------------------- after an internal error
+# Stand in for the narrative of an incident whose wording had an internal error.
+
+
+def write_fallback(incident: Incident, row: Row, findings: Mapping[Any, Row]) -> Narrative:
+    """Return a narrative with the title of the main finding in the place of the cause.
+
+    `row` is the incident in the key `incidents`.  The impact and the final state stay if their plain keys were filled,
+    because an outage must never be left out.
+    """
+    ours: Mapping[str, Any] = {**incident, **incident.get("automatic", {})}
+    title = _join_entries([ours["title"]])
+    finding = unmarked(wording.flatten_text(findings.get(row.get("headline"), {}).get("title", ""))) or title
+    return {
+        "title": title, "event": title, "impact": _join_entries(ours["impact"]), "consequences": [],
+        "outages": [], "downtime": [], "longest_outage_s": None, "fenced": [], "is_established": False,
+        "cause_sentences": [[NO_DETAILS], finding], "cause": finding, "error": [], "deciding_error": [],
+        "leading_change": [], "factors": [], "settings": [], "evidence": [], "explanation": [], "usual_causes": [],
+        "possible_causes": [], "doubts": [], "risks": [], "violations": [], "began_with_failback": False,
+        "timeline": [], "final_state": _join_entries(ours["state"]),
+        "brief": {
+            "outcome": _read_outcome(row), "impact_heading": [], "cause_heading": [], "cause": finding, "line": None,
+        },
+    }  # fmt: skip
+
+
+def _join_entries(entries: Sequence[Entry]) -> Prose:
+    return unmarked(wording.flatten_text(" ".join(entry["text"] for entry in entries)))
+
+
+def _read_outcome(row: Row) -> Outcome:
+    if row.get("open"):
+        return "open"
+    return "recovered" if row.get("recovered") else "unknown"

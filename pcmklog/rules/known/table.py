@@ -22,7 +22,7 @@ ID = compile_lazily(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 TEXTS = ("title", "what", "remedy", "check", "command", "on")
 DEFAULT_RANK = 5
 COLLECTED_STATES = ("subnet-present", "interface-present", "ring-address-present")
-"""The states of a node that can refute a problem; `incidents/causes/collected_state.py` checks them."""
+"""The states of a node that can refute a problem; `incidents/causes/known_problems.py` checks them."""
 
 
 class Symptom(NamedTuple):

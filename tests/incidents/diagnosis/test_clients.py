@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.causes.suspects.clients import spares_clients
+from pcmklog.incidents.causes.suspects.changes import spares_clients
 from pcmklog.state.host.commands.effects import list_effects
 from tests.incidents.diagnosis.scenes import make_activity
 

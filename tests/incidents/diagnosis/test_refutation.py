@@ -3,9 +3,9 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.causes.collected_state import CHECKS
 from pcmklog.incidents.causes.judging.judge import Verdict
 from pcmklog.incidents.causes.judging.refutation import is_refuted
+from pcmklog.incidents.causes.known_problems import CHECKS
 from pcmklog.incidents.comparisons.differs import rate_consequence
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.rules.known.table import COLLECTED_STATES

@@ -11,7 +11,7 @@ from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.model import Evidence, Line
 from pcmklog.report import render
 from pcmklog.report.data.paths import list_short_paths, match_paths, split_path
-from pcmklog.report.data.postmortem.comparisons import add_comparison_entries
+from pcmklog.report.data.postmortem.claim_entries import add_comparison_entries
 from tests.support.documents import fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report

@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from pcmklog.incidents.catalogue import Remedy
 from pcmklog.incidents.causes.citations import cite_activity
+from pcmklog.incidents.causes.failure import Utterance
 from pcmklog.incidents.causes.questions import Case, Link, Question
-from pcmklog.incidents.causes.utterances import Utterance
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role
 from pcmklog.incidents.failures.reasons import classify_reason

@@ -20,7 +20,6 @@ from pcmklog.incidents.causes.moves.blockages import (
     lift_reasons,
     split_blockers,
 )
-from pcmklog.incidents.causes.moves.cluster_stops import blame_cluster_settings
 from pcmklog.incidents.causes.moves.votes import (
     blame_pair,
     blame_quorum_device,
@@ -64,6 +63,7 @@ from pcmklog.state.resources.blocked import (
     find_blockages,
     find_short_blockage,
 )
+from pcmklog.state.resources.cluster_stops import DEFAULTS, VARIANT, ClusterStop, find_cluster_stops
 from pcmklog.state.resources.outside.units import UnitDeath, find_holds, find_unmanaged_deaths
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
@@ -306,3 +306,31 @@ def _blame_nodes(
     if not any(one.is_lasting for one in nodes):
         remedies.append(make_remedy("count-votes" if is_quorum else "count-nodes", "nodes"))
     return Link(tuple(claims), tuple(questions), tuple(remedies))
+
+
+# ---------------------------------------------------------------------- settings of the whole cluster
+# Give a setting of the whole cluster as the cause of the outages that it began, and ask who set it.
+
+
+def blame_cluster_settings(case: Case) -> Link | None:
+    """Return the settings that the findings of an incident report."""
+    reported = {finding.resources for finding in case.findings if finding.variant == VARIANT}
+    if not reported:
+        return None
+    stops = [stop for stop in find_cluster_stops(case.store) if stop.resources in reported]
+    questions = (WhoSet((stop.setting.element_id,), None, stop.at) for stop in stops)
+    return Link(tuple(map(_cite_setting, stops)), tuple(questions))
+
+
+def _cite_setting(stop: ClusterStop) -> NoPlace:
+    from pcmklog.state.placement.reasons import Reason  # noqa: PLC0415 - most bundles have no such setting
+
+    setting, switch = stop.setting, stop.setting.switch
+    if switch.section == DEFAULTS:
+        text = f"the resource defaults have {switch.name}={setting.value}"
+    else:
+        text = f"the cluster property {switch.name} is {setting.value}"
+    reason = Reason(
+        switch.kind, stop.resources[0], None, (setting.element_id,), text, switch.role, subject=switch.section
+    )
+    return NoPlace(role="cause", reason=reason, **cite("inferred", setting.proof))

@@ -6,12 +6,11 @@ from dataclasses import replace
 from pcmklog.incidents.catalogue import Remedy, get_entry, get_step, name_subject
 from pcmklog.incidents.catalogue.meaning_steps import SIGNS, describe_value, fill_cause, write_step, write_test
 from pcmklog.incidents.causes.configuration import list_service_logs
-from pcmklog.incidents.causes.failure import Failure
+from pcmklog.incidents.causes.failure import Failure, Utterance, list_utterances
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect, is_known_otherwise, link_suspect
 from pcmklog.incidents.causes.log_limits import SYSTEM_LOG, has_service_log
 from pcmklog.incidents.causes.questions import Case, Link, WhoSet, WhyFound
 from pcmklog.incidents.causes.ruled_out import has_system_log
-from pcmklog.incidents.causes.utterances import Utterance, list_utterances
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.failures.agent_lines import name_parameter

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import product
 from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
@@ -29,15 +30,17 @@ from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes, list_twins
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
-from pcmklog.state.host.filters.rules import DROPS, Edit
+from pcmklog.state.host.filters.rules import ADDITIONS, ANY_ADDRESS, CLIENT_PORT, DROPS, IN, Edit, Packet, is_in_network
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, natural
 
 MAX_COMMANDS = 3
 MAX_RULED_OUT = 8
 UNIT_SETTING = compile_lazily(r"(?:Limit|Timeout|Tasks|Memory|CPU|Protect|Private|Restrict|Kill)\w+=[\w%:-]+")
+WELL_KNOWN_PORTS = (0, 1023)
 
 
 def blame_changes(failure: Failure) -> Iterator[Link]:
@@ -153,10 +156,9 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
     )
     if (harm.kind, harm.name) != ("link", "Corosync"):
         return state
-    from pcmklog.incidents.causes.suspects import clients  # noqa: PLC0415 - seldom needed
 
-    addresses = clients.list_cut_off_addresses(store, harm, change)
-    return replace(state, cut_off=(*addresses,), spares_clients=clients.spares_clients(change))
+    addresses = list_cut_off_addresses(store, harm, change)
+    return replace(state, cut_off=(*addresses,), spares_clients=spares_clients(change))
 
 
 def _read_rules(store: Store, change: Change) -> list[str]:
@@ -283,3 +285,38 @@ def find_change_of_device(case: Case, device: str, before: float) -> Link | None
     )
     claims = (replace(one, role="before") if one.role == "trigger" else one for one in link.claims)
     return Link((*claims,), remedies=(*remedies,))
+
+
+# ---------------------------------------------------------------------- the effect on clients
+# Tell what a change that cut Corosync off did to the clients of the services.
+
+
+def spares_clients(change: Change) -> bool:
+    """Return whether new rules of a firewall let all TCP pass, and UDP to the well-known ports."""
+    packets = [
+        packet
+        for family, anywhere in ANY_ADDRESS.items()
+        for packet in (
+            Packet(IN, family, "tcp", anywhere, anywhere),
+            Packet(IN, family, "udp", anywhere, anywhere, CLIENT_PORT, WELL_KNOWN_PORTS),
+        )
+    ]
+    edits = [one for one in change.edits if one.may_shut_out]
+    pairs = product(edits, packets)
+    return bool(edits) and all(one.action in ADDITIONS and one.rule.test(packet) is False for one, packet in pairs)
+
+
+def list_cut_off_addresses(store: Store, harm: Harm, change: Change) -> list[str]:
+    """Return the address resources on an interface that went down: by its name, or by Corosync's only network."""
+    used = find_input(store, harm.at) if change.kind == "link-down" else None
+    if used is None or (cib := load_cib(store, used.source)) is None:
+        return []
+    own = [one.address for one in harm.endpoints if one.node == change.node]
+    found = []
+    for resource in cib.list_providing("address"):
+        name, prefix = resource.parameters.text("nic"), resource.parameters.text("cidr_netmask")
+        if name == change.target or (
+            not name and len(own) == 1 and is_in_network(own[0], f"{resource.provided}/{prefix}")
+        ):
+            found.append(resource.id)
+    return found

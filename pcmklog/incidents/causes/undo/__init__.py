@@ -1,5 +1,6 @@
 """The steps that take back what a command or a boot did on a node.
 
+changes.py   Chooses the steps for a change that is the proven cause.  Start here.
 guard.py     A step has a command only where that does exactly what is wanted; else it says in words what to restore.
 effects.py   The inverse of a move, a mask, a remount and the like.
 edits.py     The inverse of an edit.

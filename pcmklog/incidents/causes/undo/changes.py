@@ -1,29 +1,32 @@
 """Choose the steps that take back a change that is the proven cause."""
 
 import posixpath
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from math import inf
+from math import ceil, inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import is_logged_command, quote_act
+from pcmklog.incidents.causes.configuration import locate_configuration
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.judge import Verdict
-from pcmklog.incidents.causes.judging.reach import Hit, Strength, find_hit
+from pcmklog.incidents.causes.judging.reach import Hit, Strength, find_hit, is_in_any
 from pcmklog.incidents.causes.questions import Case
 from pcmklog.incidents.causes.undo.edits import advise_commenting, advise_revert, get_command
-from pcmklog.incidents.causes.undo.effects import Damage, advise_undo, name_place
+from pcmklog.incidents.causes.undo.effects import Damage, advise_undo, invert_link_down, name_place
 from pcmklog.incidents.causes.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.causes.undo.missing import find_missing_name, offer_supply, refers_to
-from pcmklog.incidents.causes.undo.network import invert_network_change
-from pcmklog.incidents.causes.undo.values import advise_following, advise_restore
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.impact.end_states import JOIN_S
 from pcmklog.model import Finding
+from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
+from pcmklog.state.config.values import HIDDEN, ValueChange
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_twins
@@ -43,6 +46,15 @@ COPIED_FROM = compile_lazily(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w
 ROUTING = ("routed", "address-added")
 OF_PAIRS = (None, "key mismatch")
 """The classes of errors about one file that the change of another beside it may lead to."""
+INVERSES = (
+    (r"(ip (?:-[46] )?(?:r|ro|route|a|addr|address)) add (.+)", r"\1 del \2"),
+    (r"(ip6?tables\S* (?:-t \w+ |-w )*)(?:-[AI]|--append|--insert) (\S+) (?:\d+ )?(.+)", r"\1-D \2 \3"),
+    (r"(firewall-cmd --direct) --add-rule (.+)", r"\1 --remove-rule \2"),
+    (r"(firewall-cmd (?:--zone=\S+ )?)--remove-((?:port|service)[= ]\S+)", r"\1--add-\2"),
+    (r"ufw ((?:deny|reject) .+)", r"ufw delete \1"),
+)
+"""A command and its inverse.  What a rule or route has replaced is not known, so such a command has none."""
+NEW_CHAIN = compile_lazily(r"\badd chain (\w+ [\w-]+ [\w-]+) \{(?![^}]*\bdrop\b)")
 
 
 def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Iterator[Remedy]:
@@ -310,3 +322,61 @@ def _advise_sparing(failure: Failure, harm: Harm, hit: Hit) -> Remedy:
         steps.append(undo.step)
         remedy = replace(remedy, values={**undo.values, **remedy.values})
     return replace(remedy, step="\n".join(steps), restores=harm.ended == inf)
+
+
+# ---------------------------------------------------------------------- the network
+# Find the command that takes a change of the network or of a packet filter back.
+#
+# Source: ip-route(8) and ip-address(8) 6.1, iptables(8) 1.8.9, firewall-cmd(1) 1.3, nft(8) 1.0.6, ufw(8) 0.36.
+
+
+def invert_network_change(change: Change, words: str) -> Undo:
+    """Return the undo of a change; `words` is the entry for one without an exact inverse."""
+    if change.kind == "link-down" and change.call.program:
+        return invert_link_down(change)._replace(words=words, values={"interface": change.target})
+    command = change.call.text
+    if change.statement and change.statement.is_garbled:
+        return Undo(words)
+    if change.call.program == "nft":  # a single rule can be deleted only by its handle
+        own = [chain for chain in NEW_CHAIN.findall(command) if change.target.startswith(f"{chain} ")]
+        return Undo(words, "invert-new-chain", {"chain": own[0]}) if own else Undo(words)
+    for pattern, inverse in INVERSES:
+        if found := re.fullmatch(pattern, command):
+            entry = "invert-filter" if change.kind == "filtered" else "invert-route"
+            return Undo(words, entry, {"earlier command": found.expand(inverse)})
+    return Undo(words)
+
+
+# ---------------------------------------------------------------------- values of the CIB
+# Set a value of the CIB back, or let a service follow it.
+
+
+def advise_restore(value: ValueChange, finding: Finding, cib: Cib | None, *, is_sure: bool) -> Remedy:
+    """Return the step that sets a value back; unless that `is_sure` to be right, the one that checks it."""
+    values = {"name": value.name, "resource": value.owner, "fence device": value.owner, "element": value.element_id}
+    values |= {"value": "" if HIDDEN in (value.old or "") else value.old or ""}
+    if value.kind == "operation":
+        seconds = ceil(parse_duration_ms(value.old or "") / 1000)
+        values |= {"task": value.operation, "operation": value.element_id, "seconds": str(seconds)}
+    return make_remedy(_choose_undo(value, cib) if is_sure else "check-change", finding, values)
+
+
+def _choose_undo(value: ValueChange, cib: Cib | None) -> str:
+    if value.kind != "parameter":
+        return "check-change" if not value.old else "restore-timeout" if value.kind == "operation" else "restore-meta"
+    is_secret = HIDDEN in (value.old or "")
+    if cib and value.owner in cib.resources and cib.resources[value.owner].is_fence_device:  # pcs has its own command
+        return "restore-device-secret" if is_secret else "restore-device-parameter" if value.old else "check-change"
+    if value.is_added or is_secret:
+        return "restore-secret" if is_secret else "remove-parameter"
+    return "restore-parameter" if value.old else "correct-parameter"
+
+
+def advise_following(value: ValueChange, finding: Finding, resource: Resource) -> Remedy:
+    """Return the step that gives a resource the new value of another one."""
+    old, new = value.old or "", value.new or ""
+    own = next((name for name in resource.parameters if is_in_any(old, [resource.parameters.text(name)])), "")
+    values = {"old": old, "new": new, "first": value.owner, "word": old, "name": own}
+    values |= {"files": locate_configuration(resource).files, "setting": f"{value.name}={old}"}
+    values |= {"value": resource.parameters.text(own).replace(old, new)} if own else {}
+    return make_remedy("follow-in-parameter" if own else "follow-in-files", finding, values)

@@ -1,27 +1,50 @@
 """Derive from a failure the links and the scope by which changes are ranked."""
 
-from collections.abc import Iterable, Sequence
+import posixpath
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import RECENT_CHANGE_S, ROUNDING_S
-from pcmklog.incidents.comparisons.changes import errors, needs, surroundings
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LONGEST_SEARCH_S, RECENT_CHANGE_S, ROUNDING_S
+from pcmklog.incidents.claims.base import ReadLine
+from pcmklog.incidents.comparisons.changes import needs, surroundings
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, list_candidates
-from pcmklog.incidents.comparisons.changes.differences import link_differences
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems
 from pcmklog.incidents.comparisons.changes.value import Link, LoggedError
 from pcmklog.incidents.comparisons.focus import Focus
-from pcmklog.incidents.comparisons.lead import Lead
+from pcmklog.incidents.comparisons.lead import ContentDiffers, Lead, LinesDiffer, ValuesDiffer
+from pcmklog.incidents.comparisons.objects import NamedObject, ObjectKind, list_objects
 from pcmklog.incidents.failures.footprints import list_mounts
 from pcmklog.incidents.failures.harm import Failed, LastSuccess
+from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
+from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.failures.successes import FENCING, find_last_success
+from pcmklog.incidents.failures.tied_lines import is_hint, read_tied_lines, reports_trouble, shape_line
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.cib.model import Cib
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
+from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
+from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
+
+MAX_ERRORS = 40  # different ones, of each failed operation or daemon
+MIN_REPEATS, MAX_EARLIER = 3, 4
+CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync (?:cfgtool|quorumtool|cmapctl)", "stonith")
+MAX_OUTPUT_LINES = 40  # a command that could not run prints little
+LOADER_ERROR = compile_lazily(
+    r"error while loading shared libraries|symbol lookup error|^(?:Import|ModuleNotFound)Error: "
+)
+LATE_REASONS = (*OF_WHOLE_NODE, "certificate dates", "expired account")
+MAX_COMPARED, MAX_DIFFERENCES = 40, 3
+LEAST_POINTS = 5.5  # nodes differ in much, so a similar name is not enough
+KIND_BY_VALUES: dict[str, ObjectKind] = {"package": "package", "user": "user", "group": "user"}
+BRIDGING_KINDS = ("path", "package", "interface", "subnet", "user")
 
 
 class Criteria(NamedTuple):
@@ -43,9 +66,9 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     saved = find_input(store, failed.at) or find_input(store)
     cib = load_cib(store, saved.source) if saved else None
 
-    logged = errors.list_errors(store, focus.subjects)
-    earlier = errors.list_earlier_errors(store, logged)
-    collected = next(errors.list_collected_errors(store, nodes), None)
+    logged = list_errors(store, focus.subjects)
+    earlier = list_earlier_errors(store, logged)
+    collected = next(list_collected_errors(store, nodes), None)
     messages = [*focus.quotes, *(line.message for line in logged)]
     if collected:
         messages.append(collected.message)
@@ -59,7 +82,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
 
     links += link_differences(differs, make_linker(store, links), read_line)
     successes = {one: find_last_success(store, one, findings) for one in focus.failures}
-    scope = _make_scope(store, successes, cib, is_slow=any(map(errors.shows_late, messages)))
+    scope = _make_scope(store, successes, cib, is_slow=any(map(shows_late, messages)))
     return Criteria(candidates, links, scope, successes[failed], (*earlier[:1], *filter(None, [collected])))
 
 
@@ -109,3 +132,97 @@ def _clears(store: Store, success: LastSuccess | None, failed: Failed) -> bool:
         return False
     has_booted = bool(list_boot_spans(store, failed.node, success.at, failed.at))
     return success.operation == failed.operation and not has_booted
+
+
+# ---------------------------------------------------------------------- errors
+# Gather the errors of a failure, and go one link back from them.
+
+
+def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
+    """Return the different errors that the failed programs, their units and their agents logged around the failure."""
+    errors: dict[str, LogLine] = {}
+    for subject in subjects:
+        _, tied = read_tied_lines(store, subject)
+        own = {shape_line(line): line for line, _ in tied if _is_error(line)}
+        errors |= dict([*own.items()][-MAX_ERRORS:])
+    return [*errors.values()]
+
+
+def _is_error(line: LogLine) -> bool:
+    return not is_hint(line.message) and (line.continues or reports_trouble(line))
+
+
+def is_exhaustion(message: str) -> bool:
+    """Return whether an error says that space, memory or another limited resource ran out."""
+    reason = classify_reason(message)
+    return reason is not None and reason.name in OF_WHOLE_NODE
+
+
+def shows_late(message: str) -> bool:
+    """Return whether an error is of a kind that shows only some time after its cause, despite successes in between."""
+    reason = classify_reason(message)
+    return reason is not None and reason.name in LATE_REASONS
+
+
+def list_earlier_errors(store: Store, errors: Sequence[LogLine]) -> list[LoggedError]:
+    """Return the errors that a program repeated before it ran out of a resource, the most frequent first."""
+    exhausted = [line for line in errors if is_exhaustion(line.message) and _is_of_service(line)]
+    if not exhausted:
+        return []
+    first = min(exhausted, key=lambda line: line.ts)
+    is_in_each_line = first.program not in first.file  # a service's own log need not repeat its name
+    having = re.compile(re.escape(first.program.encode())) if is_in_each_line else None
+    repeats: dict[str, list[LogLine]] = {}
+    for line in read_lines(store, first.node, first.ts - LONGEST_SEARCH_S, first.ts, having=having):
+        if line.program == first.program and _is_error(line) and not is_exhaustion(line.message):
+            repeats.setdefault(shape_line(line), []).append(line)
+    frequent = sorted((lines for lines in repeats.values() if len(lines) >= MIN_REPEATS), key=len, reverse=True)
+    return [
+        LoggedError(first.program, lines[0].message, first.node, lines[0].proof, lines[0].ts, len(lines))
+        for lines in frequent[:MAX_EARLIER]
+    ]
+
+
+def _is_of_service(line: LogLine) -> bool:
+    return bool(line.program) and not is_of_cluster(line) and not AGENT.fullmatch(line.program)
+
+
+def list_collected_errors(store: Store, nodes: Collection[str]) -> Iterator[LoggedError]:
+    """Yield the errors of cluster tools that could not run when the bundle was collected, such as a loader error."""
+    for source in find_outputs(store, CLUSTER_TOOLS):
+        if source.node not in nodes or not source.lines or source.lines > MAX_OUTPUT_LINES:
+            continue
+        command = posixpath.basename(source.path).replace("_", " ")
+        for proof, text in number_lines(store, source):
+            if LOADER_ERROR.search(text):
+                yield LoggedError(command, text.strip(), source.node, proof)
+
+
+# ---------------------------------------------------------------------- differences between nodes
+# Link a failure to further objects through the differences between the nodes.
+
+
+def link_differences(leads: Iterable[Lead], linker: Linker, read_line: ReadLine) -> list[Link]:
+    """Return the objects that differences add to a failure, such as the interface of a route that one node lacks."""
+    rated: dict[str, tuple[float, tuple[NamedObject, ...]]] = {}
+    for lead in [*leads][:MAX_COMPARED]:
+        for name, objects in _list_parts(lead, read_line):
+            best = next(iter(linker.match(objects)), None)
+            if best and best.points >= LEAST_POINTS and best.points > rated.get(name, (0.0,))[0]:
+                rated[name] = best.points, objects
+    closest = sorted(rated.values(), key=lambda pair: -pair[0])[:MAX_DIFFERENCES]
+    return [Link("difference", one) for _, objects in closest for one in objects if one.kind in BRIDGING_KINDS]
+
+
+def _list_parts(lead: Lead, read_line: ReadLine) -> Iterator[tuple[str, tuple[NamedObject, ...]]]:
+    """Yield the name and the objects of a difference.  Each differing line of a file counts by itself."""
+    subject = lead.subject
+    if isinstance(subject, ContentDiffers):
+        yield subject.path, (NamedObject("path", subject.path),)
+    elif isinstance(subject, ValuesDiffer):
+        yield subject.name, (NamedObject(KIND_BY_VALUES.get(subject.kind, "key"), subject.name),)
+    elif isinstance(subject, LinesDiffer):
+        file = (NamedObject("path", subject.name),) if subject.is_file else ()
+        for proof in lead.lines:
+            line = read_line(proof)
+            yield subject.name, (*file, *list_objects(line.text if line else ""))

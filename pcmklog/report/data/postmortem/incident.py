@@ -9,8 +9,7 @@ from pcmklog.incidents.grouping.cited_events import cite_finding
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report import wording
 from pcmklog.report.data.postmortem import claim_entries
-from pcmklog.report.data.postmortem.claim_entries import make_claim_entry, write_claim
-from pcmklog.report.data.postmortem.comparisons import add_comparison_entries
+from pcmklog.report.data.postmortem.claim_entries import add_comparison_entries, make_claim_entry, write_claim
 from pcmklog.report.data.postmortem.key_steps import list_key_steps
 from pcmklog.report.data.postmortem.types import Entry, Incident, Steps, list_plan_steps, make_entry, omit_from_summary
 from pcmklog.report.log_excerpt.numbers import describe_numbers

@@ -13,11 +13,12 @@ from pcmklog.report.narrative.clauses.effects import describe_effect, locate_fin
 from pcmklog.report.narrative.clauses.outages import (
     MAX_MEMBERS,
     MAX_NODES,
+    describe_data,
+    describe_lone_primary,
     describe_moves,
     describe_outage,
     describe_unstopped,
 )
-from pcmklog.report.narrative.clauses.takeovers import describe_data, describe_lone_primary
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.changes.change import choose_run_verb
 from pcmklog.state.nodes.absences import describe_return

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.causes.moves.fencing.limits import is_used_up, read_limit
+from pcmklog.incidents.causes.moves.fencing.waits import is_used_up, read_limit
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.rules.advice.render import describe_place
 from pcmklog.state.placement.reasons import Reason

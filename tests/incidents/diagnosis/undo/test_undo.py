@@ -5,10 +5,10 @@ import subprocess
 
 import pytest
 
+from pcmklog.incidents.causes.undo.changes import invert_network_change
 from pcmklog.incidents.causes.undo.edits import invert_edit, write_comment_script
 from pcmklog.incidents.causes.undo.effects import INVERTERS, Damage, invert_move
 from pcmklog.incidents.causes.undo.guard import make_undo
-from pcmklog.incidents.causes.undo.network import invert_network_change
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps

@@ -3,7 +3,7 @@
 faults.py    The claims on a unit that a resource or daemon missed.  Start here.
 victims.py, lacks.py  What failed, what kind of thing it lacked, and the things that it uses.
 ties.py      The link between a unit and one of those things.
-boot_races.py, shutdowns.py  Which of the tied units was not there yet, or not any more.
+boot_races.py  Which of the tied units was not there yet.
 attempts.py  Whether the failure recurred, and whether a later boot or shutdown had the right order.
 remedies.py  The drop-ins.
 dependencies.py  A resource's unit that systemd stopped or started because of another unit.

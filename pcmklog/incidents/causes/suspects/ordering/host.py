@@ -6,8 +6,9 @@ from dataclasses import replace
 from pcmklog.incidents.catalogue import get_entry, make_remedy
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import Ruling, Suspect
-from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.obstacles import list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject, is_operation
 
@@ -28,4 +29,12 @@ def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
         claim = Concluded(kind=obstacle.entry, values=tuple(values.items()), **support)
         fix = make_remedy(obstacle.fix or obstacle.entry, about, values)
         test = replace(fix, step=get_entry(obstacle.entry).test or fix.step, prevention="")
-        yield Suspect(Ruling(obstacle.role), [claim], fix=[fix], test=[test])
+        yield Suspect(Ruling(_choose_role(obstacle)), [claim], fix=[fix], test=[test])
+
+
+def _choose_role(obstacle: Obstacle) -> Role:
+    """Return the role of an obstacle.  Two signs prove it, and one sign makes it a possible cause."""
+    count = sum(obstacle.signs.values())
+    if count > 1:
+        return "cause"
+    return "candidate" if count else "clue"

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.failure import Utterance
 from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, WhoSet
 from pcmklog.incidents.causes.suspects.agent_lines import suspect_line
-from pcmklog.incidents.causes.utterances import Utterance
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.failures.agent_lines import read_meaning
