@@ -7,7 +7,9 @@ distribution can build it like 3.1.  Only the features that Corosync logs at sta
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.model import Event
+from pcmklog.common.times import keep_dated_events
+from pcmklog.database.rows import group_rows
+from pcmklog.model import DatedEvent, Event
 from pcmklog.state.config.config_files import ConfigFile, read_files
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.membership.unreadable_packets import list_unencrypted_packets
@@ -88,38 +90,47 @@ def can_peers_reload_encryption(store: Store, node: str | None) -> bool:
 @once
 def list_encryption_splits(store: Store) -> list[EncryptionSplit]:
     """Return for each node the first startup with such a build after which it could not reach unencrypted nodes."""
-    startups: dict[str, list[Event]] = {}
-    for event in store.events("corosync.features"):
-        if event.node:
-            startups.setdefault(event.node, []).append(event)
     found = []
-    for node, own in startups.items():
-        ends = [*(event.ts or inf for event in own[1:]), inf]
-        splits = (_find_split(store, node, startup, end) for startup, end in zip(own, ends, strict=True))
+    startups = (event for event in store.dated_events("corosync.features") if event.node)
+    for node, of_node in group_rows(startups, "node").items():
+        ends = [*(event.ts for event in of_node[1:]), inf]
+        splits = (_find_split(store, node, startup, end) for startup, end in zip(of_node, ends, strict=True))
         if split := next(filter(None, splits), None):
             found.append(split)
     return found
 
 
-def _find_split(store: Store, node: str, startup: Event, end: float) -> EncryptionSplit | None:
-    began = startup.ts
-    if began is None or not compatibility.is_encryption_required(startup.fields.get("features", "").split()):
+def _find_split(store: Store, node: str, startup: DatedEvent, next_startup: float) -> EncryptionSplit | None:
+    """Return the split that followed one startup, if unencrypted packets or the node's isolation show it."""
+    if not compatibility.is_encryption_required(startup.fields.get("features", "").split()):
         return None
-    others = [row.name for row in store.table("node") if row.name != node]
-    if others and all(requires_encryption(store, other, began) for other in others):
+    if _do_all_peers_require_encryption(store, node, startup.ts):
         return None  # unencrypted packets then come from a host outside the cluster
-    received = (event for event in list_unencrypted_packets(store) if event.node == node)
-    packets = tuple(event for event in received if event.ts is not None and began <= event.ts < end)
+    received = keep_dated_events(event for event in list_unencrypted_packets(store) if event.node == node)
+    packets = tuple(event for event in received if startup.ts <= event.ts < next_startup)
+    peers = _list_unencrypted_peers(store, node, startup.ts)
+    if not packets and not _is_isolated_from(store, node, peers, startup.ts):
+        return None
+    last_sign = packets[-1].ts if packets else startup.ts
+    return EncryptionSplit(node, startup, peers, packets, find_last_membership(store, node, inf) > last_sign)
+
+
+def _do_all_peers_require_encryption(store: Store, node: str, at: float) -> bool:
+    peers = [row.name for row in store.table("node") if row.name != node]
+    return bool(peers) and all(requires_encryption(store, peer, at) for peer in peers)
+
+
+def _list_unencrypted_peers(store: Store, node: str, at: float) -> tuple[str, ...]:
+    """Return the other nodes whose corosync.conf selects no encryption."""
     files = (file for file in _list_peer_files(store, node) if read_encryption(store, file) == NO_ENCRYPTION)
     # Before Corosync 3, a file without these settings meant that encryption was on.
-    older = {one.node for one in list_releases(store, "corosync", began) if not compatibility.has_knet(one.release)}
-    peers = tuple(sorted(file.node for file in files if file.node and file.node not in older))
-    if not packets:
-        isolation = find_isolation(store, node, began)
-        if isolation is None or not {*peers} & {*isolation.peers}:
-            return None
-    last = (packets[-1].ts or began) if packets else began
-    return EncryptionSplit(node, startup, peers, packets, find_last_membership(store, node, inf) > last)
+    older = {known.node for known in list_releases(store, "corosync", at) if not compatibility.has_knet(known.release)}
+    return tuple(sorted(file.node for file in files if file.node and file.node not in older))
+
+
+def _is_isolated_from(store: Store, node: str, peers: tuple[str, ...], at: float) -> bool:
+    isolation = find_isolation(store, node, at)
+    return isolation is not None and not set(peers).isdisjoint(isolation.peers)
 
 
 def _encrypts_with_knet(store: Store, file: ConfigFile) -> bool:

@@ -17,7 +17,14 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import read_timeout
 from pcmklog.state.resources.complaints import DEFAULT_TASK, find_task, list_complaints
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
-from pcmklog.state.resources.reasons import CODE_NAME, FailureReason, find_reasons, find_undated_reason, shorten_message
+from pcmklog.state.resources.reasons import (
+    CODE_NAME,
+    FailedOperation,
+    FailureReason,
+    find_reasons,
+    find_undated_reason,
+    shorten_message,
+)
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, day
 
@@ -303,7 +310,8 @@ def _find_agent_reasons(store: Store, groups: Sequence[tuple[str, _Group]]) -> d
     """Return what the agents logged, by position in `groups`, for undated failures and the first ones of a series."""
     dated = _select_series_starts(groups)
     asked = [
-        (require_time(groups[n][1].ts), groups[n][0], groups[n][1].rows[0].name, _get_task(groups[n][1])) for n in dated
+        FailedOperation(require_time(group.ts), node, group.rows[0].name, _get_task(group))
+        for node, group in (groups[position] for position in dated)
     ]
     said = dict(zip(dated, find_reasons(store, asked), strict=True))
     said |= {

@@ -4,14 +4,14 @@ Every step of this may be clean, and no CIB need show it: the last Pacemaker cal
 What tells it from the shutdown of a whole cluster is another node that stayed up, or came up, and did not take over.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.times import is_after, is_at_or_before, is_before, unknown_last
 from pcmklog.common.windows import LEFT_DOWN_S, NOTABLE_WAIT_S, ROUNDING_S, SHUTDOWN_S
-from pcmklog.database.rows import coalesce
 from pcmklog.state.dc_activity import read_dc_activity
-from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.nodes.absences import Absence, find_absence
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals, select_intervals
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdowns import find_shutdown
@@ -118,36 +118,44 @@ def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
         if not (standby := next((one for one in recent if one.value == "yes"), None)):
             return None
         trigger, event = "standby", standby.proof
-    spares = [*_list_spares(store, node, at, coalesce(rows[0].ended, inf))]
+    peers = (row.name for row in store.table("node") if row.name != node and row.has_logs)
+    spares = [spare for peer in peers if (spare := _find_spare(store, peer, at, unknown_last(rows[0].ended)))]
     # Without its log a Pacemaker only seems to be missing; the DC would have known of it.
     if get_value_at(group_intervals(store, "dc")[node], at) != node:
         spares = [spare for spare in spares if spare.obstacle not in FORGOTTEN]
     return Stranding(tuple(rows), trigger, event, tuple(spares))
 
 
-def _list_spares(store: Store, source: str, at: float, back: float) -> Iterator[Spare]:
-    """Yield the other nodes that were up at a time, and were not shut down together with this one."""
-    for node in (row.name for row in store.table("node") if row.name != source and row.has_logs):
-        corosync, pacemaker = (find_last_run(store, node, role, at) for role in (MESSAGING, MCP))
-        pacemaker = pacemaker or find_last_run(store, node, "controller", at)  # pacemakerd logs little
-        corosync = corosync or pacemaker
-        absence = find_absence(store, node, at)
-        together_until = at + SHUTDOWN_S
-        if get_value_at(group_intervals(store, "standby")[node], at) == "yes":
-            # If the node was still up when the service came back, then its standby mode had kept the service down.
-            together_until = min(together_until, back)
-        if absence and at < coalesce(absence.rejoined, inf) and not (corosync and _began_after(corosync, absence.left)):
-            if absence.booted is not None and absence.booted <= at - CLUSTER_SHUTDOWN_S:
-                yield Spare(node, "no corosync")
-        elif corosync is None or coalesce(corosync.stopping, corosync.ended, inf) <= together_until:
-            continue
-        elif pacemaker is None or _began_after(corosync, coalesce(pacemaker.ended, inf)):
-            yield Spare(node, "no pacemaker", corosync.began_event)
-        elif pacemaker.how == "stopped" and coalesce(pacemaker.ended, inf) < at - CLUSTER_SHUTDOWN_S:
-            yield Spare(node, "pacemaker stopped", pacemaker.stopping_event)
-        elif coalesce(pacemaker.stopping, pacemaker.ended, inf) > together_until:
-            yield Spare(node, "unknown")
+def _find_spare(store: Store, node: str, at: float, service_back: float) -> Spare | None:
+    """Return why a node did not take over a service that stopped at a time; None if it was down or shutting down."""
+    # The logs may lack the lines of pacemakerd or Corosync.  A daemon that depends on them then shows that they ran.
+    pacemaker = find_last_run(store, node, MCP, at) or find_last_run(store, node, "controller", at)
+    corosync = find_last_run(store, node, MESSAGING, at) or pacemaker
+    if absence := _find_current_absence(store, node, corosync, at):
+        has_booted = is_at_or_before(absence.booted, at - CLUSTER_SHUTDOWN_S)
+        return Spare(node, "no corosync") if has_booted else None
+
+    # A node that stops before this time was shut down together with the node of the service.
+    joint_shutdown_end = at + SHUTDOWN_S
+    if get_value_at(group_intervals(store, "standby")[node], at) == "yes":
+        # If the node was still up when the service came back, then its standby mode had kept the service down.
+        joint_shutdown_end = min(joint_shutdown_end, service_back)
+    if corosync is None or _stops_by(corosync, joint_shutdown_end):
+        return None
+    if pacemaker is None or is_after(corosync.began, pacemaker.ended):
+        return Spare(node, "no pacemaker", corosync.began_event)
+    if pacemaker.how == "stopped" and is_before(pacemaker.ended, at - CLUSTER_SHUTDOWN_S):
+        return Spare(node, "pacemaker stopped", pacemaker.stopping_event)
+    return None if _stops_by(pacemaker, joint_shutdown_end) else Spare(node, "unknown")
 
 
-def _began_after(run: DaemonRunRow, at: float) -> bool:
-    return run.began is not None and run.began > at
+def _find_current_absence(store: Store, node: str, corosync: DaemonRunRow | None, at: float) -> Absence | None:
+    """Return the absence of a node that had neither rejoined nor started Corosync again at a time."""
+    absence = find_absence(store, node, at)
+    if absence is None or is_at_or_before(absence.rejoined, at):
+        return None
+    return None if corosync and is_after(corosync.began, absence.left) else absence
+
+
+def _stops_by(run: DaemonRunRow, at: float) -> bool:
+    return is_at_or_before(run.stopping or run.ended, at)
