@@ -216,18 +216,14 @@ FORMS: dict[str, Form] = {
     ),
     "rules/known/problems/*": KNOWN_PROBLEM,
     "rules/*/[a-z][a-z][a-z][0-9][0-9][0-9]_*": RULE_TABLE,
-    "state/divergence/jobs.toml": Keys(
-        "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
-    ),
+    "state/divergence/jobs.toml": Keys("begun refused closed cycle invalid awaited", results=WORDS, reasons=WORDS),
     "state/divergence/readings.toml": Keys(
         steps=WORDS, explanations=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
     ),
     "state/history/witnesses.toml": Keys("network_unit marks ignored", line=Keys("kind of pattern text told_by after")),
     "state/host/actions/logged_activities.toml": Keys("marks", line=Keys("kind pattern text only_while_up")),
     "state/host/boots/base_units.toml": Keys(system=_UNITS, scheduled=_UNITS),
-    "state/host/boots/sequence_steps.toml": Keys(
-        step=Keys("units descriptions", startup=_HOST_STEP, shutdown=_HOST_STEP)
-    ),
+    "state/host/boots/sequence_steps.toml": Keys(step=Keys("units", startup=_HOST_STEP, shutdown=_HOST_STEP)),
     "state/host/changes/ansible.toml": Keys(
         "reading targets hidden file_identity file_arguments",
         module=Keys("names targets arguments writes_file"),
@@ -275,8 +271,7 @@ FORMS: dict[str, Form] = {
     "state/sequences/models/*": Keys("stacks", startup=_STEP, shutdown=_STEP),
     "state/status/commands.toml": Keys("readers logged failures"),
     "state/storage/layers.toml": Keys(
-        layer=Names(Keys("field came went noun startup shutdown may_not_wait files settings", units=WORDS)),
-        providers=WORDS,
+        layer=Names(Keys("field came went noun startup shutdown may_not_wait files settings units"))
     ),
 }
 """The forms by the paths of their files in the package.  The first pattern that matches a path applies."""

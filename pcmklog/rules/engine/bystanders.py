@@ -42,8 +42,8 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
     ]
     remarks = {place: UNNOTICED for place, one, kind in candidates if _is_aside(store, one, kind, lives, faults)}
     days: dict[tuple[str, str | None], set[float]] = defaultdict(set)
-    for finding in keep_dated_findings(findings[place] for place in remarks):
-        days[finding.code, finding.daemon].add(finding.at // DAY_S)
+    for remark in keep_dated_findings(findings[place] for place in remarks):
+        days[remark.code, remark.daemon].add(remark.at // DAY_S)
     for place, finding, kind in candidates:
         daily = Routine().is_daily(len(days[finding.code, finding.daemon]))
         if place not in remarks and kind.routine_effects and daily.is_yes:

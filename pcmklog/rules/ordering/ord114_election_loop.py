@@ -74,13 +74,13 @@ def election_loop(store: Store) -> Iterator[Finding]:
         yield from (_loop(node, loop, events) for loop in loops)
         if not loops:
             yield from _held_up(node, events)
-    for event in store.events("election.storm", "election.storm_hint"):
+    for storm in store.events("election.storm", "election.storm_hint"):
         yield Finding(
-            event.node,
-            f"An election storm was detected on {event.node} at {clock(event.ts)}.",
-            at=event.ts,
-            evidence=(event.id,),
-            severity=None if event.kind == "election.storm" else "warning",
+            storm.node,
+            f"An election storm was detected on {storm.node} at {clock(storm.ts)}.",
+            at=storm.ts,
+            evidence=(storm.id,),
+            severity=None if storm.kind == "election.storm" else "warning",
         )
     yield from _report_stalled_joins(store)
 

@@ -23,7 +23,7 @@ process was killed, monitors and the token may have timed out in the minutes bef
    @edit-unit unit=corosync
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.common.times import unknown_first
@@ -83,7 +83,7 @@ def _add_holders(store: Store, found: Finding) -> Finding:
     return replace(found, variant="large-job", extra=extra, evidence=(*evidence, job.proof))
 
 
-def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
+def _finding(node: str, killed: Sequence[Event], group: Sequence[Event]) -> Finding:
     each: dict[str | int, list[Event]] = {}  # the kernel tells of one process in up to three lines
     kernel = TimeIndex(event for event in killed if event.kind == "kernel.oom_killed")
     echoes = {e.id: e.fields.get("unit", "") for e in killed if _is_echo(kernel, e)}

@@ -69,7 +69,7 @@ def segfault(store: Store) -> Iterator[Finding]:
         )
 
 
-def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[str, list[Event]]]:
+def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[str, Sequence[Event]]]:
     """Yield the bursts in which several programs of a node crashed in the same library."""
     if len({_name_program(event) for event in crashes}) < MANY_PROGRAMS:
         return

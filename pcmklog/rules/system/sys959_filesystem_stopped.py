@@ -21,7 +21,7 @@ file system that was withdrawn cannot be used on that node until the node restar
    @check-file-system
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import EPISODE_GAP_S
@@ -62,14 +62,14 @@ def filesystem_stopped(store: Store) -> Iterator[Finding]:
         )
 
 
-def _why(errors: list[Event]) -> str:
+def _why(errors: Sequence[Event]) -> str:
     """What went before: errors of disks, else what the file system found."""
     disks = listing(dict.fromkeys(event.fields["device"] for event in errors if event.kind == "kernel.io_error"))
     reason = next((event.fields["reason"] for event in errors if event.fields.get("reason")), "")
     return f" after I/O errors on {disks}" if disks else f": {reason.split(' - ')[0]}" if reason else " after an error"
 
 
-def _names(events: list[Event]) -> str:
+def _names(events: Sequence[Event]) -> str:
     names = (event.fields.get("device") or event.fields.get("filesystem") or "" for event in events)
     known = dict.fromkeys(JOURNAL_INODE.sub("", name.rstrip(".:")) for name in names if name)
     return f"file system {listing(known)}" if known else "a file system"

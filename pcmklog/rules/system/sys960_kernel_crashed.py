@@ -22,7 +22,7 @@ process are never released, so that file systems, DRBD or DLM may hang until the
    booted kernel.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BURST_GAP_S
@@ -104,7 +104,7 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
         )
 
 
-def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[Event]]]:
+def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, Sequence[Event]]]:
     """Group the lines of one crash; those of different crash dumps have no times, but never belong together."""
     dumps = find_crash_dumps(store)
     by_dump: dict[int | None, list[Event]] = {}
@@ -131,12 +131,12 @@ def _list_values(module: str, *, has_panicked: bool) -> dict[str, str]:
     return values if has_panicked else values | {"error": "an internal error (oops)"}
 
 
-def _count(bugs: list[Event]) -> int:
+def _count(bugs: Sequence[Event]) -> int:
     """How many there were: the kernel numbers them, `[#2]`."""
     return max((int(event.fields.get("count") or 1) for event in bugs), default=0)
 
 
-def _process(group: list[Event], first: Event) -> str:
+def _process(group: Sequence[Event], first: Event) -> str:
     """In which process it happened: the next line that names one."""
     after = (event for event in group if event.kind == "kernel.oops_process" and event.id > first.id)
     process = next(after, None)

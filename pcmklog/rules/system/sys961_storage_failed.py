@@ -24,7 +24,7 @@ the node is then fenced.
 3. [changes] If only one disk has errors, replace it.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
@@ -70,7 +70,7 @@ def storage_failed(store: Store) -> Iterator[Finding]:
             yield replace(found, spared=_list_spared(store, found, lost))
 
 
-def _list_spared(store: Store, found: Finding, lost: list[Event]) -> tuple[str, ...]:
+def _list_spared(store: Store, found: Finding, lost: Sequence[Event]) -> tuple[str, ...]:
     """Return the resources on other maps, if multipathd has named those that failed."""
     is_named = any(event.daemon == "multipathd" and "map" in event.fields for event in lost)
     if not (found.node and found.at and is_named):
@@ -84,7 +84,7 @@ def _counts(event: Event) -> bool:
     return event.kind not in LOST or HARMLESS.search(event.text) is None
 
 
-def _finding(node: str, lost: list[Event], group: list[Event], extent: Extent) -> Finding:
+def _finding(node: str, lost: Sequence[Event], group: Sequence[Event], extent: Extent) -> Finding:
     gravest = min(lost, key=lambda event: LOST.index(event.kind))
     first, last = get_real_time(lost[0].ts), get_real_time(lost[-1].ts)
     back = next((event for event in group if event.kind == BACK and event.id > lost[-1].id), None)
@@ -104,7 +104,7 @@ def _finding(node: str, lost: list[Event], group: list[Event], extent: Extent) -
     )
 
 
-def _what(node: str, gravest: Event, when: str, alike: list[Event], *, is_standing: bool) -> str:
+def _what(node: str, gravest: Event, when: str, alike: Sequence[Event], *, is_standing: bool) -> str:
     """I/O errors by their disks, servers by their names, all else in its own words."""
     if gravest.kind == SERVER:
         servers = listing(dict.fromkeys(event.fields["server"] for event in alike))

@@ -22,7 +22,7 @@ only join a DC whose feature set is not newer than its own.
    old node cannot join again.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import RETRY_GAP_S
@@ -75,7 +75,7 @@ def _find_pushed(store: Store) -> dict[int, RefusedChange]:
     return {event.id: change for event, change in changes if change.origin in refusing}
 
 
-def _report_push(node: str, attempts: list[Event], change: RefusedChange) -> Finding:
+def _report_push(node: str, attempts: Sequence[Event], change: RefusedChange) -> Finding:
     first = attempts[0]
     again = f" ({times(len(attempts))})" if len(attempts) > 1 else ""
     return Finding(
@@ -89,7 +89,7 @@ def _report_push(node: str, attempts: list[Event], change: RefusedChange) -> Fin
     )
 
 
-def _executor(node: str, group: list[Event]) -> Finding:
+def _executor(node: str, group: Sequence[Event]) -> Finding:
     """The executor turned its client down: on a remote node the cluster is too old for it."""
     first = group[0]
     return Finding(
@@ -111,7 +111,7 @@ def _subject(event: Event) -> str | None:
     return event.node
 
 
-def _finding(store: Store, subject: str | None, group: list[Event]) -> Finding:
+def _finding(store: Store, subject: str | None, group: Sequence[Event]) -> Finding:
     first, until = min(group, key=lambda event: event.kind == "feature_set.update_discarded"), group[-1].ts
     fields = first.fields
     own = fields.get("own", "")

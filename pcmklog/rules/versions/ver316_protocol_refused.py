@@ -14,7 +14,7 @@ daemon that sent it can fail or hang.
 2. [interrupts] If the versions differ, complete the upgrade. See `pcmklog explain work-on-node`.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.model import Event, Finding
@@ -47,7 +47,7 @@ def protocol_refused(store: Store) -> Iterator[Finding]:
             )
 
 
-def _write_title(node: str, episode: list[Event]) -> str:
+def _write_title(node: str, episode: Sequence[Event]) -> str:
     first = episode[0]
     again = f" ({times(len(episode))})" if len(episode) > 1 else ""
     return f"{node} logged a protocol mismatch at {clock(first.ts)}: {first.text.rstrip('.')}{again}."

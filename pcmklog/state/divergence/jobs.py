@@ -13,6 +13,7 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.model import Event
+from pcmklog.parsers.inventory.packaged_units import match_unit
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
 from pcmklog.state.host.boots.unit_names import map_descriptions
@@ -22,6 +23,7 @@ from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
 STACK_UNITS = ("corosync.service", "pacemaker.service")
+DEFAULT_TARGET = "multi-user.target"
 STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b")
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
 
@@ -43,7 +45,7 @@ def _get_table() -> dict[str, Any]:
 
 def name_unit(text: str) -> str:
     """Return the name of a unit that the cluster is ordered after for its description, and any other text as it is."""
-    return next((name for name, own in _get_table()["awaited"].items() if text in own), text)
+    return match_unit(text, _get_table()["awaited"]) or text
 
 
 def _match_job(pattern: str, line: LogLine) -> str:
@@ -62,7 +64,7 @@ def find_blocker(store: Store, node: str, units: Sequence[str], since: float, un
 def find_last_blocker(store: Store, node: str) -> Blocker | None:
     """Return why systemd last refused to start Corosync or Pacemaker on a node."""
     refusals = (event for event in store.dated_events("unit.dependency_failed", node=node) if STACK.search(event.text))
-    at = max((event.ts for event in refusals if event.ts is not None), default=None)
+    at = max((event.ts for event in refusals), default=None)
     return None if at is None else find_blocker(store, node, STACK_UNITS, at - ROUNDING_S, at + ROUNDING_S)
 
 
@@ -113,7 +115,7 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
         if job.endswith("/start")
     ]
     names = [*dict.fromkeys(name for name, _ in found)]
-    return (names, found[0][1]) if table["awaited"].keys() & names else None
+    return (names, found[0][1]) if set(table["awaited"]).intersection(names) else None
 
 
 def find_dropped_job(store: Store, node: str, unit: str, since: float, until: float) -> Event | None:
@@ -149,7 +151,7 @@ def find_late_unit(store: Store, node: str, boot: BootSpan) -> tuple[str, LogLin
     That target waits for an enabled Pacemaker, so the three form a cycle.
     """
     table, lines = _get_table(), read_lines(store, node, boot.began, boot.ended + ROUNDING_S)
-    target = next((line for line in lines if _match_job(table["begun"], line) in table["default"]), None)
+    target = next((line for line in lines if match_unit(_match_job(table["begun"], line), [DEFAULT_TARGET])), None)
     if target is None:
         return None
     firsts: dict[str, LogLine] = {}

@@ -8,19 +8,14 @@ from pcmklog.common.windows import LEAD_UP_S, RETRY_GAP_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
+from pcmklog.parsers.inventory.packaged_units import CLUSTER_UNITS
 from pcmklog.parsers.result_codes import find_code
 from pcmklog.state.sequences.start_failure import FailureKind
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
-UNIT_NAMES = {
-    "corosync.service": "Corosync",
-    "pacemaker.service": "Pacemaker",
-    "pve-cluster.service": "pve-cluster",
-    "Corosync Cluster Engine": "Corosync",
-    "Pacemaker High Availability Cluster Manager": "Pacemaker",
-    "The Proxmox VE cluster filesystem": "pve-cluster",
-}
+SERVICES = {"corosync.service": "Corosync", "pacemaker.service": "Pacemaker", "pve-cluster.service": "pve-cluster"}
+SERVICE_BY_LABEL = SERVICES | {CLUSTER_UNITS[unit]: service for unit, service in SERVICES.items()}
 MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
 FAILED_START_S = 60.0  # a daemon that ends sooner has failed to start
 FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed", "stack.unsupported")
@@ -110,7 +105,7 @@ def list_service_events(store: Store, *kinds: str) -> list[Event]:
 @once
 def _read_service_events(store: Store) -> list[Event]:
     """SQL leaves out the other units: the timers of a month start tens of thousands."""
-    names = "|".join(re.escape(name[:MIN_PREFIX_LENGTH]) for name in UNIT_NAMES)
+    names = "|".join(re.escape(name[:MIN_PREFIX_LENGTH]) for name in SERVICE_BY_LABEL)
     condition = "kind in ('pmxcfs.failed', 'stack.unsupported') or kind like 'unit.%' and regexp_matches(fields, ?)"
     return [event for event in store.events_where(condition, names) if name_service(event)]
 
@@ -129,10 +124,10 @@ def identify_unit(text: str) -> str | None:
     begun = text.removesuffix("(...)")
     cut = (
         name
-        for whole, name in UNIT_NAMES.items()
+        for whole, name in SERVICE_BY_LABEL.items()
         if begun != text and len(begun) >= MIN_PREFIX_LENGTH and whole.startswith(begun)
     )
-    return UNIT_NAMES.get(text.rstrip(".")) or next(cut, None)
+    return SERVICE_BY_LABEL.get(text.rstrip(".")) or next(cut, None)
 
 
 def is_severe(event: Event) -> bool:
@@ -165,7 +160,7 @@ def _was_starting(store: Store, failure: UnitFailure) -> bool:
 def _index_starts(store: Store) -> dict[str, TimeIndex]:
     """Return the messages `Starting` and `Started` of each cluster service."""
     starts = list_service_events(store, "unit.starting", "unit.started")
-    return {name: TimeIndex(event for event in starts if name_service(event) == name) for name in UNIT_NAMES.values()}
+    return {name: TimeIndex(event for event in starts if name_service(event) == name) for name in SERVICES.values()}
 
 
 def _is_explained(store: Store, failure: UnitFailure) -> bool:

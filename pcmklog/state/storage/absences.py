@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.parsers.inventory.packaged_units import match_unit
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.outputs import CommandOutput, read_node_outputs
 from pcmklog.state.host.peers.peer_files import compare_peer_files, read_etc_files
@@ -73,9 +74,8 @@ def list_boot_starts(store: Store, node: str, at: float) -> list[UnitChange]:
 
 def select_layer_unit(starts: list[UnitChange], layer: str) -> UnitChange | None:
     """Return the first start of a unit that brings a layer."""
-    units: dict[str, str] = load_layers()[layer]["units"]
-    own = (start._replace(unit=unit) for start in starts for unit in units if start.name in (unit, units[unit]))
-    return next(own, None)
+    units = load_layers()[layer]["units"]
+    return next((start._replace(unit=unit) for start in starts if (unit := match_unit(start.name, units))), None)
 
 
 def list_differing_settings(store: Store, node: str, peer: str, stack: Stack) -> Iterator[Setting]:

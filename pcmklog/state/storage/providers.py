@@ -2,19 +2,19 @@
 
 from collections.abc import Iterable
 
-from pcmklog.common import packaged
 from pcmklog.common.windows import ROUNDING_S
+from pcmklog.parsers.inventory.packaged_units import match_unit
 from pcmklog.state.host.boots.unit_jobs import UnitJob
 from pcmklog.state.sequences.units import identify_unit
+from pcmklog.state.storage.changes import load_layers
 
+REMOVING_UNITS = ("iscsi-shutdown.service", "blk-availability.service")  # in addition to those of the sessions
 DEVICE_SETTLING_S = 5.0  # from the end of a login to its disks and maps
 
 
 def name_provider(job: UnitJob) -> str:
     """Return the name of a unit that is known to bring or remove disks; empty for any other."""
-    table = packaged.table("pcmklog.state.storage", "layers.toml")
-    known: dict[str, str] = table["layer"]["session"]["units"] | table["providers"]
-    return next((unit for unit, description in known.items() if job.key in (unit, description)), "")
+    return match_unit(job.key, (*load_layers()["session"]["units"], *REMOVING_UNITS))
 
 
 def select_provider(jobs: Iterable[UnitJob], ts: float) -> UnitJob | None:

@@ -14,6 +14,7 @@ from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S, SYSLOG_AFTER_C
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
+from pcmklog.parsers.inventory.packaged_units import PACKAGED_UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Run, index_services, list_runs
 from pcmklog.state.sequences.record import FIRST_STARTS_S, SequenceRecord, list_sequences
@@ -177,13 +178,11 @@ def _index_events(store: Store) -> TimeIndex:
 def _load_model(kind: str) -> tuple[HostStepModel, ...]:
     rows = packaged.table("pcmklog.state.host.boots", "sequence_steps.toml")["step"]
     return tuple(
-        HostStepModel(unit="|".join(_build_patterns(row.get("units", ()), row.get("descriptions", ()))), **row[kind])
-        for row in rows
-        if kind in row
+        HostStepModel(unit="|".join(_build_patterns(row.get("units", ()))), **row[kind]) for row in rows if kind in row
     )
 
 
-def _build_patterns(units: Iterable[str], descriptions: Iterable[str]) -> Iterator[str]:
+def _build_patterns(units: Iterable[str]) -> Iterator[str]:
     """Yield what matches `Started <unit> - ...` and `Reached target <description>.`, in Python and in DuckDB."""
-    for name in (*(f"{re.escape(unit)}( - .*)?" for unit in units), *descriptions):
-        yield rf"^\w+ (target )?{name}\.*$"
+    for unit in units:
+        yield rf"^\w+ (target )?({re.escape(unit)}( - .*)?|{re.escape(PACKAGED_UNITS[unit])})\.*$"

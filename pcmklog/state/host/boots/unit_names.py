@@ -14,18 +14,11 @@ from functools import lru_cache
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.model import Event
+from pcmklog.parsers.inventory.packaged_units import CLUSTER_UNITS, match_unit
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME, expand_specifiers, name_mount, name_template
 from pcmklog.state.host.boots.unit_order import read_unit_properties
 from pcmklog.store import Query, Row, Store, once
 
-PACKAGED = {
-    "Corosync Cluster Engine": "corosync.service",
-    "Corosync Qdevice daemon": "corosync-qdevice.service",
-    "Corosync Dbus and snmp notifier": "corosync-notifyd.service",
-    "Pacemaker High Availability Cluster Manager": "pacemaker.service",
-    "Shared-storage based fencing daemon": "sbd.service",
-    "dlm control daemon": "dlm.service",
-}
 CONTROLLED = compile_lazily(r"Cluster Controlled (\S*[^\s.])")  # how Pacemaker describes the unit of a resource
 OF_SESSION = r"\bsession-\w+\.scope|\bSession \w+ of [Uu]ser "
 INSTANCE = compile_lazily(r"[^/!]+@[^/!]+\.service")
@@ -155,7 +148,7 @@ class KnownDescriptions:
         if not units and is_mount and description.startswith("/"):  # the default description of a mount
             return name_mount(description)
         if not units:
-            return PACKAGED.get(description, "")
+            return match_unit(description, CLUSTER_UNITS)
         unit, *others = units
         is_template = "@." in unit  # all of its instances have this description
         is_described_differently = not own and (node, unit) in self._described

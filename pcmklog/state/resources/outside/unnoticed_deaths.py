@@ -126,7 +126,11 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
         elif last.get(unit) and last[unit][0].node == event.node:
             last[unit].append(event)
     told = {death.failed.id for death in find_unnoticed_deaths(store)} if newest else set()
-    ends = (own for own in last.values() if len(own) > 1 and own[1].id not in told and _is_abandoned(store, own[1]))
+    ends = (
+        own
+        for own in last.values()
+        if len(own) > 1 and own[1].id not in told and _is_abandoned(store, own[1].node or "", own[1].ts)
+    )
     seen = [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts, None)]
     return [*seen, *(_list_only_configured(store, newest.source) if newest else ())]
 
@@ -140,9 +144,9 @@ def _list_only_configured(store: Store, source: int) -> Iterator[tuple[Line, Eve
     for name, (end, *later) in _group_steps(store).items():
         if later or end.kind != "unit.failed" or end.is_instance or name in known or end.node in booted:
             continue
-        cib, failed = load_cib(store, source), store.known([end.id])[end.id]
+        cib, failed = load_cib(store, source), store.event(end.id)
         is_ordered = find_host_shutdown(store, end.node, end.ts)
-        if cib and name in cib.resources and not is_ordered and _is_abandoned(store, failed):
+        if cib and name in cib.resources and not is_ordered and _is_abandoned(store, end.node, end.ts):
             yield Line(source, cib.resources[name].line), failed
 
 
@@ -154,8 +158,8 @@ def _list_started_earlier(store: Store) -> Iterator[tuple[Line, Event]]:
         is_open = end.kind == "unit.failed" and not end.is_instance and name not in known
         used = find_input(store, end.ts) if is_open and not find_host_shutdown(store, end.node, end.ts) else None
         if used and (placement := load_placement(store, used.source)) and (state := placement.resources.get(name)):
-            failed = store.known([end.id])[end.id]
-            if end.node in state.running_on and _is_abandoned(store, failed):
+            failed = store.event(end.id)
+            if end.node in state.running_on and _is_abandoned(store, end.node, end.ts):
                 yield Line(used.source, placement.cib.resources[name].line), failed
 
 
@@ -166,8 +170,7 @@ def _group_steps(store: Store) -> Mapping[str, Sequence[Row]]:
     return group_rows(store.rows(STEPS, UNIT_CLASSES, list_agents("mount"), *list_name_columns(store)), "resource")
 
 
-def _is_abandoned(store: Store, failed: DatedEvent) -> bool:
-    node, ts = failed.node or "", failed.ts
+def _is_abandoned(store: Store, node: str, ts: float) -> bool:
     has_reacted = any(
         row.node == node and row.ts >= ts - OPERATION_S and (row.task == "stop" or row.ts >= ts - ROUNDING_S)
         for row in read_witnesses(store).operations
