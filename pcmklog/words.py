@@ -24,7 +24,7 @@ UNNAMED_IN_PROSE = compile_lazily(r"`[^`]*`|(?<![^\s(])localhost(?![\w/-]|[.:]\w
 """The name as a word of its own, and commands, in which it has to stay."""
 QUOTE_CONTEXT_CHARS = 10
 MINUTES_FROM_S = 120  # a shorter duration is given in seconds
-DAYS_FROM_S = 2 * 86400
+DAYS_FROM_S = 2 * 86400  # a shorter duration is given in hours
 UNDATED = compile_lazily(r",? (?:starting )?(?:at|since) an unknown time| \(an unknown time\)")
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)

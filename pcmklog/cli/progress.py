@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 PROGRESS_DELAY_S = 1.0
 """Seconds without a progress bar.  A shorter command does not import `rich.progress`."""
-REDRAW_S = 0.1
+REDRAW_S = 0.1  # between two updates of the progress bar
 BAR_WIDTH = 20
 
 

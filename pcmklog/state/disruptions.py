@@ -38,7 +38,8 @@ from pcmklog.store import Store, once
 
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none
 STABLE_CLUSTER_S = 20.0  # a fault that comes back sooner after the cluster has recovered is the same fault
-STANDING_OUTAGE_S, STANDING_ABSENCE_S = 86400.0, 1800.0  # after so long, a harm that lasts is the normal state
+STANDING_ABSENCE_S = 1800.0  # a fault that the cluster handled this long ago is the normal state
+STANDING_OUTAGE_S = 86400.0  # an outage that the cluster has not handled for this long is the normal state
 MAX_REPEATS = 20  # a fault that comes back more often in one series is one fault: it never stayed away
 ESSENTIAL_ROLES = ("messaging", "mcp", "controller")  # without one of these a node takes no part
 

@@ -18,7 +18,7 @@ from pcmklog.model import PcmklogError
 Arguments = tuple[Any, ...]
 LOOPBACK = "127.0.0.1"
 MAX_SUBMITTED = 500  # calls that Dask knows of at a time
-CONNECT_TIMEOUT_S = 10
+CONNECT_TIMEOUT_S = 10  # that the scheduler of a fleet analysis may take to answer
 RESULT_POLL_S = 1.0  # between two checks for finished bundles
 RESUME = "the results so far are saved, and the same command continues from there"
 

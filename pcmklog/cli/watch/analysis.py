@@ -22,7 +22,7 @@ from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
-from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
+from pcmklog.cli.watch.losses import LOSS_SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import find_latest
 from pcmklog.database.internal_errors import contain_errors, list_failed_parts
@@ -267,7 +267,7 @@ def _describe_losses(case: IncidentContext) -> Iterator[DetectedLoss]:
 def is_in_title(case: IncidentContext, loss: NodeLoss) -> bool:
     """Return whether the event of the whole incident reports a loss: its title states it, and its lines show it."""
     headline = case.report.headline.finding
-    if headline.at is None or not loss.at - SHIFT_S <= headline.at <= loss.until + SHIFT_S:
+    if headline.at is None or not loss.at - LOSS_SHIFT_S <= headline.at <= loss.until + LOSS_SHIFT_S:
         return False
     is_implied = loss.stage <= LossStage.LOST and headline.code in IMPLY_LOSS
     if not (is_implied or STAGES.get(headline.code, -1) >= loss.stage) or loss.node not in ("", headline.node):

@@ -17,7 +17,7 @@ from pcmklog.ingest.time.rotation import ROTATED
 MAX_LOGS = 200  # of one folder that are followed at a time: each is an open file, and is polled every second
 RESCAN_S = 10.0  # between two looks at the logs that are left out
 RESCAN_S_PER_LOG = 0.01  # ... if there are thousands
-ACTIVE_S = 3600.0  # for which a log counts as in use after its last line
+ACTIVE_LOG_S = 3600.0  # for which a log counts as in use after its last line
 CLUSTER_LOG = compile_lazily(r"pacemaker|corosync|cluster|messages|syslog|journal|daemon|ha-log|sbd|fence")
 NO_LOG = compile_lazily(
     r"(?:^|/)(?:[wb]tmp|lastlog|faillog|fdata.*|README)$|\.(?:gz|bz2|xz|zst|journal~?|xml|bin|db|old)$"
@@ -81,7 +81,7 @@ class LogFolder:
     def _rank(self, path: Path, info: os.stat_result) -> tuple[float, ...]:
         """Return a key that is greater for a log that is more likely to show the next incident."""
         is_of_cluster = bool(CLUSTER_LOG.search(path.name))
-        is_active = time() - info.st_mtime < ACTIVE_S
+        is_active = time() - info.st_mtime < ACTIVE_LOG_S
         return info.st_size > 0, is_of_cluster, is_active, path in self._chosen, info.st_mtime
 
     def _walk(self, states: dict[str, int], errors: list[OSError]) -> Iterator[tuple[Path, os.stat_result]]:

@@ -12,7 +12,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.store import Store
 
-SHIFT_S = 30.0  # by which further lines may move a loss: a device's result and the news of it are a token timeout apart
+LOSS_SHIFT_S = 30.0  # by which further lines may move a loss, as a device's result is announced late
 MAX_LOSSES = 5000  # that are remembered
 
 
@@ -88,7 +88,7 @@ def _has_next_stage(loss: NodeLoss, later: Sequence[NodeLoss]) -> bool:
 
 
 def _led_to(loss: NodeLoss, other: NodeLoss) -> bool:
-    return other.at - SHIFT_S <= loss.at <= other.until and loss.stage < other.stage and loss.may_share_node(other)
+    return other.at - LOSS_SHIFT_S <= loss.at <= other.until and loss.stage < other.stage and loss.may_share_node(other)
 
 
 class LossRecord:
@@ -108,7 +108,7 @@ class LossRecord:
         for loss in sorted(current - self.known):
             alike = (other for other in missing if other.stage == loss.stage and other.may_share_node(loss))
             nearest = min(alike, key=loss.measure_gap, default=None)
-            if nearest is not None and loss.measure_gap(nearest) <= SHIFT_S:
+            if nearest is not None and loss.measure_gap(nearest) <= LOSS_SHIFT_S:
                 missing.remove(nearest)
             elif not any(_led_to(loss, other) for other in self.known):
                 new.add(loss)

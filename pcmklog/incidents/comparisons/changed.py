@@ -28,7 +28,7 @@ from pcmklog.state.host.logs.routine import Routine
 from pcmklog.store import Store
 
 BASE_SCORE = 2.5  # is added to the points of a change, so that its score is comparable to those of the other lists
-SELDOM_S = 6 * 3600.0  # between the runs of a job that does not meet a fault by chance
+RARE_JOB_INTERVAL_S = 6 * 3600.0  # between the runs of a job that does not meet a fault by chance
 
 
 def list_changed(store: Store, focus: Focus, relations: Relations, lines: Candidates, criteria: Criteria) -> list[Lead]:
@@ -119,7 +119,11 @@ class _View:
             return lead
         rarity = self._lines.rate_line(change.proof, change.at, change.node)
         is_left_stopped = isinstance(record, UnitsChanged) and record.action == "left stopped"
-        if not rarity.is_routine or is_left_stopped or (isinstance(record, JobRun) and rarity.interval >= SELDOM_S):
+        if (
+            not rarity.is_routine
+            or is_left_stopped
+            or (isinstance(record, JobRun) and rarity.interval >= RARE_JOB_INTERVAL_S)
+        ):
             return lead
         return lead._replace(is_routine=True, times=rarity.times, first=rarity.first)
 

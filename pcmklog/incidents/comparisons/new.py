@@ -33,10 +33,12 @@ MAX_COMPANIONS = 2
 MAX_COMPARED = 50  # leads of one second; a flood would cost its square
 MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
-MIN_REGULAR, MISSED_INTERVALS, STOPPED_WITHIN_S = 10, 5, 3600.0
+MIN_REGULAR, MISSED_INTERVALS = 10, 5
+STOPPED_WITHIN_S = 3600.0  # before a failure, in which the end of a regular message is a lead
 CACHED_LINES = 1 << 14  # incidents that follow each other share most of their candidates
 BOOT_MARKS = ("-- Boot ", "-- Reboot ")  # journalctl prints them between boots, without a time
-LAST_LINES, LAST_WITHIN_S = 3, 900.0
+LAST_LINES = 3
+LAST_LINES_SEARCH_S = 900.0  # before a node left, in which its last lines are searched for
 
 
 def list_new(store: Store, focus: Focus, relations: Relations, candidates: Candidates) -> list[Lead]:
@@ -195,7 +197,7 @@ def _list_last_lines(store: Store, focus: Focus) -> Iterator[Lead]:
         boots = (boot.began - 2 for boot in list_boot_spans(store, absence.node) if boot.is_exact)
         until = next(filter(None, ends))
         until = min((ts for ts in boots if absence.left - 2 <= ts < until), default=until)
-        lines = read_lines(store, absence.node, absence.left - LAST_WITHIN_S, until, limit=LAST_LINES)
+        lines = read_lines(store, absence.node, absence.left - LAST_LINES_SEARCH_S, until, limit=LAST_LINES)
         logged = (line for line in lines if not line.message.startswith(BOOT_MARKS))
         if own := [line for line in logged if line.node and not line.continues][-LAST_LINES:]:
             last, before = own[-1], tuple(line.proof for line in own[:-1])

@@ -19,7 +19,7 @@ from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, i
 from pcmklog.incidents.failures.subjects import Subject, find_beginning, find_false_starts, load_results
 from pcmklog.incidents.failures.tied_lines import (
     ERROR_LEVELS,
-    LAGGING_S,
+    NEXT_SECOND_S,
     ROUTINE_LEVELS,
     is_fatal,
     is_of_run,
@@ -41,7 +41,7 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.store import Store
 
-JITTER_S = 0.005  # by which two programs that log with fractions of a second may overtake each other
+LOG_JITTER_S = 0.005  # by which two programs that log with fractions of a second may overtake each other
 MONITOR_PAUSE_S = 3.0  # the least time without a line between two runs of a recurring monitor
 MAX_OUTPUT = 400
 OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
@@ -79,8 +79,8 @@ class AgentRun(NamedTuple):
         """Return whether a line may be of it: by its time, and by the operation that relayed output names."""
         if named := RELAYED_TASK.search(line.program):  # it is logged beside the result
             task = "probe" if named.group("task", "interval") == ("monitor", "0") else named["task"]
-            return task == self.task and self.began <= line.ts <= self.ended + LAGGING_S
-        slack_s = LAGGING_S if self.is_coarse or line.ts % 1 == 0 else JITTER_S
+            return task == self.task and self.began <= line.ts <= self.ended + NEXT_SECOND_S
+        slack_s = NEXT_SECOND_S if self.is_coarse or line.ts % 1 == 0 else LOG_JITTER_S
         return self.began - slack_s <= line.ts <= self.ended + slack_s
 
 
@@ -91,7 +91,7 @@ class Concern:
         self.subject, self._store, self._troubled = subject, store, troubled
         self.ties, self._tied = read_tied_lines(store, subject)
         self._finding, self._failed = subject.finding, subject.until - OUTPUT_DELAY_S
-        self._span = subject.since - LAGGING_S, subject.until + OUTPUT_DELAY_S
+        self._span = subject.since - NEXT_SECOND_S, subject.until + OUTPUT_DELAY_S
         self._resource = strip_instance(self._finding.resources[0]) if subject.is_operation else ""
 
     def list_lines(self) -> list[tuple[LogLine, Tie]]:
@@ -169,9 +169,9 @@ class Concern:
         if self._finding.operation == "stop":  # a copy that was demoted has no primary to follow
             signs = (one for one in self.ties.software.replication.get("sign", ()) if one["shows"] == "behind")
             return any(text in line.message for one in signs for text in one.get("lines", ()))
-        if (run := self._find_good_run(line)) and run.began >= self._failed - LAGGING_S and run.task == "stop":
+        if (run := self._find_good_run(line)) and run.began >= self._failed - NEXT_SECOND_S and run.task == "stop":
             return True
-        is_late = line.ts >= self._requests["stop"] + LAGGING_S
+        is_late = line.ts >= self._requests["stop"] + NEXT_SECOND_S
         if is_late or line.ts > self._stopped:
             reason = classify_reason(line.message)
             meets_old_copy = reason is not None and reason.name == "address in use" and line.ts > self._stopped
@@ -213,7 +213,7 @@ class Concern:
         """The operations of the resource on its node around the failure; none if that has no result of its own."""
         store, node, runs = self._store, self._finding.node, []
         for row in select_operations(store, RESULTS, self._resource, node, *self._span):
-            is_failure = row.task == self._finding.operation and abs(row.ts - self._failed) <= LAGGING_S
+            is_failure = row.task == self._finding.operation and abs(row.ts - self._failed) <= NEXT_SECOND_S
             is_absent = row.task == "probe" and row.result == "not running"
             is_good = (row.ok or is_absent) and not is_failure and row.event not in find_false_starts(store)
             began = None if row.task == "monitor" else find_beginning(store, self._resource, row.task, node, row.ts)
@@ -227,10 +227,10 @@ class Concern:
         if self._finding.operation != "monitor" or not self._runs or is_excerpt(self._store):
             return set()
         results = select_operations(self._store, RESULTS, self._resource, self._finding.node, *self._span)
-        failures = [row for row in results if not row.ok and row.ts <= self._failed + LAGGING_S]
-        if not failures or failures[0].ts < self._failed - LAGGING_S or failures[0].timed_out:
+        failures = [row for row in results if not row.ok and row.ts <= self._failed + NEXT_SECOND_S]
+        if not failures or failures[0].ts < self._failed - NEXT_SECOND_S or failures[0].timed_out:
             return set()
-        pause_s = max(MONITOR_PAUSE_S, (failures[0].interval or 0.0) - LAGGING_S)
+        pause_s = max(MONITOR_PAUSE_S, (failures[0].interval or 0.0) - NEXT_SECOND_S)
         own = [line for line, _ in self._tied if line.pid and line.ts <= self._failed and self._is_of_own_agent(line)]
         ends = {line.pid: line.ts for line in own}
         last = min((line.ts for line in own if line.pid == own[-1].pid), default=-inf)
@@ -244,8 +244,8 @@ class Concern:
             return False
         if self.subject.is_unit:  # systemd checks the process, and sends no request
             return True
-        is_near = abs(line.ts - self._failed) <= LAGGING_S * 2  # the agent may connect to the address of its node
-        return not (is_near or any(abs(line.ts - ts) <= LAGGING_S for ts in self._agent_errors))
+        is_near = abs(line.ts - self._failed) <= NEXT_SECOND_S * 2  # the agent may connect to the address of its node
+        return not (is_near or any(abs(line.ts - ts) <= NEXT_SECOND_S for ts in self._agent_errors))
 
     def _is_refused_login(self, line: LogLine) -> bool:
         """Return whether a running database refused a login; it need not say from where."""
@@ -260,7 +260,9 @@ class Concern:
         """Return whether the agent said a line after a command did not run; its output has no time of its own."""
         if not self._is_of_own_agent(line) or _reports_unrun_command(line):
             return False
-        return any(line.ts >= one.ts - LAGGING_S or RELAYED_TASK.search(one.program) for one in self._unrun_commands)
+        return any(
+            line.ts >= one.ts - NEXT_SECOND_S or RELAYED_TASK.search(one.program) for one in self._unrun_commands
+        )
 
     @cached_property
     def _unrun_commands(self) -> list[LogLine]:

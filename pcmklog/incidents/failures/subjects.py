@@ -22,7 +22,7 @@ from pcmklog.store import Query, Store, once
 BLOCKING = ("start", "promote")
 """Operations whose failure keeps the resource off the node until it is cleaned up."""
 ASSUMED_OPERATION_S = 30.0  # that an operation is taken to have run if no line says when it began
-LONGEST_RUN_S = 3600.0
+OPERATION_START_SEARCH_S = 3600.0  # before a result, in which the start of its operation is searched for
 GOOD_RUNS = 2
 MIN_STEM = 4
 BEGINNINGS = Query(
@@ -152,7 +152,7 @@ def find_beginning(store: Store, resource: str, task: str, node: str | None, end
     """Return when the operation that ended at this time was requested, if a line says so."""
     prefix = f"{resource}_{'monitor' if task == 'probe' else task}_"
     runs = (ts for ts, key in _index_beginnings(store).get(node, ()) if key.startswith(prefix))
-    return max((ts for ts in runs if ended - LONGEST_RUN_S <= ts <= ended), default=None)
+    return max((ts for ts in runs if ended - OPERATION_START_SEARCH_S <= ts <= ended), default=None)
 
 
 def _find_failure(store: Store, resource: str, task: str, node: str | None, at: float) -> float:

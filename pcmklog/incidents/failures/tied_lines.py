@@ -36,7 +36,7 @@ from pcmklog.state.status.pasted import drop_status_lines
 from pcmklog.store import Store
 
 MAX_UNSPLIT = 3  # records in one line of an agent
-LAGGING_S = 1.01  # a line of the failure may have the next whole second
+NEXT_SECOND_S = 1.01  # a line of the failure may have the next whole second
 KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
@@ -147,7 +147,7 @@ def _drop_usage_texts(lines: Iterable[LogLine]) -> Iterator[LogLine]:
             continue
         kept = []
         for text in line.message.split("\\n"):  # the controller may pass on all output as one line
-            is_in_text = line.ts - begun.get(line.program, -inf) <= LAGGING_S
+            is_in_text = line.ts - begun.get(line.program, -inf) <= NEXT_SECOND_S
             if not is_in_text or COMPLAINT.match(text) or find_first_error([text]):
                 kept.append(text)
             if USAGE_BEGINS.match(text):

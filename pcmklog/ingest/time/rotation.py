@@ -23,7 +23,7 @@ ROTATED = compile_lazily(
     r"(?P<stem>.+?)(?:\.(?P<number>\d{1,3})|[-.](?P<date>(?:19|20)\d\d-?[01]\d-?[0-3]\d)(?:[-_T]?\d{2,6})?)"
     r"(?:\.(?:gz|bz2|xz|zst|txt))?$"
 )
-HALF_YEAR_S = 183 * 86400.0
+HALF_YEAR_S = 183 * 86400.0  # a log that seems further from its neighbour belongs to another year
 NEIGHBOURS = """
 with stamp as not materialized (
   select source, line, year, local from raw_event where local is not null

@@ -30,7 +30,7 @@ from pcmklog.store import Query, Row, Store
 YEARLESS = 1000
 MAX_COLLECTION_DELAY_S = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
 MAX_FAILURE_AGE_S = 31 * 86400.0  # a failure that is repeated later proves no year
-COPIED_AFTER_S = 330 * 86400.0
+COPIED_AFTER_S = 330 * 86400.0  # a file that is so much newer than its lines was copied, so its time proves no year
 MAX_PASTE_FILES = 8
 SOURCES = """
 select id, node, path, mtime, base_year, first_year, first_local, last_year, last_local from source

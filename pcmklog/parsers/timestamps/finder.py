@@ -45,7 +45,7 @@ UTC_NAMES = ("UTC", "GMT")
 MAX_PREFIX = 64  # characters in front of a timestamp
 MAX_PREFIX_WORDS = 3  # a listing of files or logins has more
 MAX_LENGTH = 56  # of a timestamp
-MAX_OFFSET_S = 14 * 3600
+MAX_WRITTEN_OFFSET_S = 14 * 3600  # a larger number after a timestamp is not the offset of a time zone
 
 
 class Timestamp(NamedTuple):
@@ -174,4 +174,8 @@ def _parse_offset(parts: re.Match[str]) -> float | None:
     if not parts["sign"]:
         return 0.0 if parts["offset"] else None
     seconds = int(parts["hours"] or 0) * 3600 + int(parts["minutes"] or parts["rest"] or 0) * 60
-    return None if seconds > MAX_OFFSET_S or seconds % 900 else float(-seconds if parts["sign"] == "-" else seconds)
+    return (
+        None
+        if seconds > MAX_WRITTEN_OFFSET_S or seconds % 900
+        else float(-seconds if parts["sign"] == "-" else seconds)
+    )

@@ -14,7 +14,7 @@ from pcmklog.common.packaged import locate_user_cache
 from pcmklog.database import atomic_write
 
 MAX_BYTES = 2 << 30
-MAX_UNUSED_S = 2 * 86400
+MAX_UNUSED_S = 2 * 86400  # after which an unused entry of the cache is deleted
 MANIFEST = "entry.json"
 ENTRY_NAME = compile_lazily(r"[0-9a-f]{32}")
 PRIVATE_FOLDER = 0o700

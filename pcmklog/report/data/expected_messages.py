@@ -19,8 +19,8 @@ from pcmklog.words import NOBODY, clock, fill_placeholders, format_iso, listing,
 
 MAX_ENTRIES = 3  # for each message
 CLUSTER_FORMING_S = 300.0  # in which the other nodes of a starting cluster join
-REPEAT_S = 120.0  # in which the same message on the same node is a repetition
-FAULT_S = 60.0  # a message that is this close to a fault is never called expected
+EXPECTED_REPEAT_S = 120.0  # in which the same message on the same node is a repetition
+NEAR_FAULT_S = 60.0  # a message that is this close to a fault is never called expected
 QUIET_LEVELS = ("info", "debug", "trace")
 
 Values = dict[str, str]
@@ -104,10 +104,10 @@ def _explain_events(
         at, node = event.ts, event.node
         if at is None or node is None or node == NOBODY or event.level in QUIET_LEVELS:
             continue
-        if not window.since <= at <= window.until or at - explained.get(node, -inf) <= REPEAT_S:
+        if not window.since <= at <= window.until or at - explained.get(node, -inf) <= EXPECTED_REPEAT_S:
             continue
         values = CIRCUMSTANCES[message.when](history, event, at)
-        if values is not None and not has_time_between(faults, at - FAULT_S, at + FAULT_S):
+        if values is not None and not has_time_between(faults, at - NEAR_FAULT_S, at + NEAR_FAULT_S):
             explained[node] = at
             text = fill_placeholders(message.text, {"node": node, "time": clock(at), **values})
             lines = map(build_evidence_row, store.evidence(event.id)[:1])

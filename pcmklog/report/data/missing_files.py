@@ -26,7 +26,7 @@ from pcmklog.store import Query, Store
 from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
-SAME_RANGE_S = 60.0
+SAME_RANGE_S = 60.0  # requests for logs that begin this close together are merged
 COLLECTOR_COMMANDS = {"sosreport": "collect-sosreport", "supportconfig": "collect-supportconfig"}
 
 Scope = tuple[tuple[str, ...], tuple[int, int] | None]

@@ -14,7 +14,7 @@ SUBSTITUTES = {"\u2026": "...", "\u2013": "-", "\u2014": "-", "\u2019": "'", "\u
 """How to write the punctuation of our own texts if no font has it."""
 NONCHARACTER = "\U0010ffff"  # no font has it, so it shows what a font draws for a missing character
 PROBE_SIZE = 24
-FONTCONFIG_TIMEOUT_S = 20
+FONTCONFIG_TIMEOUT_S = 20  # fontconfig may first have to build its cache
 
 Font = ImageFont.FreeTypeFont | ImageFont.ImageFont
 

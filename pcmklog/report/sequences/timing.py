@@ -15,7 +15,7 @@ from pcmklog.words import format_node
 WHOLE_SECOND = ".000Z"
 
 
-SHORTEST_WAIT_S = 0.1
+SHORTEST_WAIT_S = 0.1  # a shorter wait between two steps would be printed as zero
 
 
 class StepWait(NamedTuple):

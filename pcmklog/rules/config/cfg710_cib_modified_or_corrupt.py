@@ -71,7 +71,7 @@ order by e.node, e.ts, e.id
 SETUP_LOG = compile_lazily(r"(?:ha-cluster-bootstrap|crmsh)\.log")
 # A join runs `init csync2_remote NODE` on the node that it joins.
 SETUP = compile_lazily(r"\bcrm cluster (?:init csync2_remote (?P<joining>\S+)|(?:init|join)\b(?! \w+_remote))")
-SETUP_S = 900.0  # it asks questions before it starts the cluster
+INTERACTIVE_SETUP_S = 900.0  # it asks questions before it starts the cluster
 STRONGEST = (
     "cib.modified_by_hand", "cib.digest_wrong", "cib.corrupt", "cib.emptied", "cib.not_found", "cib.not_used",
     "cib.backup_used",
@@ -117,7 +117,7 @@ def _is_renamed(store: Store, emptied: Row) -> bool:
 def _find_setup(store: Store, emptied: Row) -> LogLine | None:
     """Return the line of a command that set the node up again shortly before."""
     for log in select_service_logs(store, SETUP_LOG):
-        for line in log.read(store, emptied.ts - SETUP_S, emptied.ts):
+        for line in log.read(store, emptied.ts - INTERACTIVE_SETUP_S, emptied.ts):
             if (found := SETUP.search(line.message)) and (found["joining"] or line.node) == emptied.node:
                 return line
     return None

@@ -33,7 +33,7 @@ from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, times
 
-BURST_WINDOW_S = 60.0
+BURST_COUNT_S = 60.0  # the period in which the lines of a burst are counted
 MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen
 MAX_QUOTED_CHARS = 160
 DETAIL_LINES = 2  # in which a daemon goes on to identify the operation that a message is about
@@ -142,7 +142,7 @@ def _largest_burst(episode: Sequence[_Line]) -> int:
     stamps = [
         unknown_first(line.event.ts) for line in episode for _ in range(min(count_repeats(line.event), MAX_REPEATS))
     ]
-    return max(bisect_right(stamps, since + BURST_WINDOW_S) - number for number, since in enumerate(stamps))
+    return max(bisect_right(stamps, since + BURST_COUNT_S) - number for number, since in enumerate(stamps))
 
 
 def _is_routine(store: Store, entry: LineEntry, episode: Sequence[_Line]) -> bool:

@@ -20,7 +20,7 @@ from pcmklog.rules.known.wording import fold_text
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store, once
 
-PASTED_S = 900.0  # the same in a short input, for the lines of all nodes
+EXCERPT_SYMPTOMS_S = 900.0  # around a symptom in a short input, in which the lines of all nodes count
 PLACES = "select source, line, event from witness"
 
 
@@ -100,7 +100,11 @@ def match_short_input(store: Store) -> list[Match]:
     records = read_short_input(store) if problems else []
 
     def list_nearby(record: Record) -> list[Record]:
-        near = [one for one in records if record.ts is None or one.ts is None or abs(one.ts - record.ts) <= PASTED_S]
+        near = [
+            one
+            for one in records
+            if record.ts is None or one.ts is None or abs(one.ts - record.ts) <= EXCERPT_SYMPTOMS_S
+        ]
         return [*near, *_find_transport(store, record)]
 
     return match_problems(records, BundleSetup(store), list_nearby, problems)

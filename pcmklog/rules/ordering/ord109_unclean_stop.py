@@ -50,7 +50,7 @@ ENDINGS: dict[Ending, str] = {
     "in-shutdown": "terminated during its shutdown",
     "reset-in-shutdown": "was reset during its shutdown",
 }
-FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
+PAGE_CACHE_FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
 MOST_AROUND = 200  # ends whose surroundings are looked up
 # For each end the last lines of each daemon before it and the first ones behind it, and what the peers said.
 AROUND = """
@@ -111,7 +111,11 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
 def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
     """Yield the fenced nodes of an excerpt whose log goes from before their loss straight to their boot."""
     for away in read_absences(store) if is_short_input(store) else ():
-        if away.node in told or not (away.lost and away.fenced and away.booted) or away.fenced - away.lost < FLUSH_S:
+        if (
+            away.node in told
+            or not (away.lost and away.fenced and away.booted)
+            or away.fenced - away.lost < PAGE_CACHE_FLUSH_S
+        ):
             continue
         lines = [one for one in read_lines(store, away.node, -inf, away.booted - 1) if one.node == away.node]
         if lines and 0 < away.lost - lines[-1].ts <= find_loss_detection_s(store):

@@ -27,7 +27,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
-CATCHING_UP_S = 900.0
+CATCHING_UP_S = 900.0  # that a restarted secondary may need to catch up, if nothing depends on it
 SECONDARY_CONNECT_S = 20.0  # that a restarted secondary needs to connect
 MIN_HARMLESS_LAG_S = 10.0  # a shorter lag that did no harm is not reported
 

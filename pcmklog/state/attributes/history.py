@@ -17,7 +17,7 @@ from pcmklog.state.attributes.witnesses import Assignment, Listing
 from pcmklog.state.placement.history import find_input
 from pcmklog.store import Store, once
 
-ECHO_S = 60.0  # by which the CIB may show a value later than attrd, which dampens its updates
+ATTRIBUTE_IN_CIB_S = 60.0  # by which the CIB may show a value later than attrd, which dampens its updates
 RECENT = 8  # changes of one attribute, among which a repeated line is sought
 
 
@@ -106,5 +106,7 @@ def _is_repeat(one: Assignment, earlier: Sequence[Assignment]) -> bool:
     if one.old is not None:
         near = (other for other in earlier if at - get_time(other) <= SAME_MOMENT_S)
         is_copy = any((other.old, other.value) == (one.old, one.value) for other in near)
-        return is_copy or (one.value == last.value and (last.old in (None, one.old) or at - get_time(last) <= ECHO_S))
+        return is_copy or (
+            one.value == last.value and (last.old in (None, one.old) or at - get_time(last) <= ATTRIBUTE_IN_CIB_S)
+        )
     return one.value == last.value or (one.value == last.old and at - get_time(last) <= SAME_MOMENT_S)

@@ -14,7 +14,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
-BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it
+BOUND_STOP_S = 0.02  # from the end of a unit to the stop of one that is bound to it
 
 
 def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
@@ -53,7 +53,7 @@ def _has_bound_end(store: Store, change: UnitChange, stopped: float) -> bool:
     order = get_unit_order(store, change.node)
     if any(change.unit in order.get_bindings(unit) for unit in (PACEMAKER, COROSYNC)):
         return not find_daemon_by_unit(change.unit)
-    if stopped - change.ts > BOUND_S or not (_is_other_service(change) or _is_lasting_mount(change)):
+    if stopped - change.ts > BOUND_STOP_S or not (_is_other_service(change) or _is_lasting_mount(change)):
         return False
     return bool(stopped % 1) or _is_rare_failure(store, change)
 

@@ -21,7 +21,7 @@ from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
-WAIT_S = 60.0  # after which a start is no longer just slow
+MISSED_START_S = 60.0  # after which a start is no longer just slow
 
 
 class MissedStart(NamedTuple):
@@ -126,11 +126,11 @@ def _find_vain_command(store: Store, node: str, since: float) -> MissedStart | N
     act = find_start_command(store, node, since, inf)
     if act is None or not _goes_on(store, act.ts) or find_coverage(store).list_gaps(node, act.ts):
         return None
-    is_logged = bool(read_unit_changes(store, node, since - WAIT_S, inf))
-    if is_logged or any(line.program == "systemd" for line in read_lines(store, node, act.ts - WAIT_S, act.ts)):
+    is_logged = bool(read_unit_changes(store, node, since - MISSED_START_S, inf))
+    if is_logged or any(line.program == "systemd" for line in read_lines(store, node, act.ts - MISSED_START_S, act.ts)):
         return MissedStart(node, "command", act.ts, act.proof, awaited=list_unfinished_units(store, node, act.ts))
     return None
 
 
 def _goes_on(store: Store, at: float) -> bool:
-    return (find_coverage(store).find_end() or -inf) >= at + WAIT_S
+    return (find_coverage(store).find_end() or -inf) >= at + MISSED_START_S

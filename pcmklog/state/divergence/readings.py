@@ -20,7 +20,7 @@ from pcmklog.state.sequences.attempts import find_next_stop
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
-INSTANT_S = 0.5
+INSTANT_FAILURE_S = 0.5  # a program that ends this soon after its start has failed before doing any work
 FATAL_TROUBLE_S = 30.0  # a trouble that came earlier before a failure was survived
 GIVING_UP_S = 3.0  # from a fatal error to the report of an exit
 WAITING = ("ORD103", "CFG706", "FRK209")  # these date from the first of several tries
@@ -211,7 +211,7 @@ def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
         if code := end.decode():
             values |= {"code": code.name, "meaning": code.meaning}
         signs = {
-            "instantly": end.at - began <= INSTANT_S,
+            "instantly": end.at - began <= INSTANT_FAILURE_S,
             "silent": is_prompt and trouble.is_silent,
             "always": is_prompt and (trouble.is_silent or trouble.repeats >= MIN_REPEATS),
             "without_shell": bool(end.unit) or end.daemon.startswith("pacemaker-"),

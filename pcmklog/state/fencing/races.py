@@ -1,6 +1,6 @@
 """Recognise a fencing race: two nodes request each other's fencing, and may both go down before they log a result."""
 
-from pcmklog.common.windows import FENCING_RACE_S
+from pcmklog.common.windows import FENCING_RACE_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.config.cluster_windows import find_fence_action_s
@@ -8,8 +8,6 @@ from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.onset import read_timeout
 from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store, once
-
-QUERY_S = 5.0  # from a request to the line about its delay
 
 
 def find_crossing_request(store: Store, node: str, earliest: float, latest: float) -> FencingRow | None:
@@ -36,7 +34,7 @@ def _index_requests(store: Store) -> TimeIndex:
 
 def find_logged_delay(store: Store, executor: str, requested: float) -> float | None:
     """Return for how many seconds the fencer of a node delayed the request that it received at a time."""
-    for event in _index_delays(store).between([executor], requested - 1, requested + QUERY_S):
+    for event in _index_delays(store).between([executor], requested - 1, requested + SAME_RESULT_S):
         return read_timeout(event.fields.get("delay"))
     return None
 

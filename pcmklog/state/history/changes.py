@@ -25,7 +25,7 @@ from pcmklog.store import Store, once
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
 LAST_COMMANDS = 5  # of a history without times, which may be those of its last session
 OCCASIONS = ("stops_cluster", "starts_cluster", "reboots")  # commands that only bring a fault to light
-TWIN_S = 30.0
+TWIN_CHANGE_S = 30.0  # by which two witnesses can date the same change apart
 get_time = attrgetter("ts")
 
 
@@ -79,7 +79,7 @@ class ChangeHistory:
     def list_twins(self, change: Change) -> list[Change]:
         """Return the like changes that were made on other nodes at about the same time."""
         is_undated = change.activity.is_undated
-        near = self.undated if is_undated else self.list_between(change.ts - TWIN_S, change.ts + TWIN_S)
+        near = self.undated if is_undated else self.list_between(change.ts - TWIN_CHANGE_S, change.ts + TWIN_CHANGE_S)
         alike = (one for one in near if one.node != change.node and one.is_like(change))
         return [one for one in alike if not is_undated or self.is_among_last(one)]
 

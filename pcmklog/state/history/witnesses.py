@@ -15,7 +15,7 @@ from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_r
 from pcmklog.state.host.actions.logged_activities import is_of_boot_or_shutdown, list_denials
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.collected.file_times import PRECISION_S
+from pcmklog.state.host.collected.file_times import LISTING_PRECISION_S
 from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.logs.lines import read_lines
@@ -27,7 +27,7 @@ from pcmklog.store import Store
 
 NETWORK_COMMAND_S = 15.0  # from a command that sets up the network to the line that shows its effect
 INTERFACE_CONTEXT_S = 300.0  # in which lines tell the state of an interface before a change, and its end
-ALERT_S = 15.0  # from an error to the line of audit, and to that of setroubleshoot
+SELINUX_ALERT_S = 15.0  # from an error to the line of setroubleshoot
 MAX_DENIALS = 20
 TABLE = packaged.table("pcmklog.state.history", "witnesses.toml")
 MARKS = tuple(mark.encode() for mark in TABLE["marks"])
@@ -48,7 +48,7 @@ def list_logged_changes(
         *_list_written_files(store, known),
     ):
         near = known.list_between(
-            change.ts - DIRECT_COMMAND_S, change.ts + (PRECISION_S if change.ts % 60 == 0 else DIRECT_COMMAND_S)
+            change.ts - DIRECT_COMMAND_S, change.ts + (LISTING_PRECISION_S if change.ts % 60 == 0 else DIRECT_COMMAND_S)
         )
         alike = (one for one in near if (one.kind, one.node) == (change.kind, change.node))
         is_known = any(change.kind != "written" or is_within(change.target, one.target) for one in alike)
@@ -105,12 +105,12 @@ def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: 
 
 def _list_met_denials(store: Store, node: str, since: float, until: float) -> Iterator[Change]:
     """Yield the denials of which their program complained at once; SELinux often leaves the folder to that error."""
-    own = (one for one in list_denials(store, since, until + ALERT_S) if one.node == node and one.target)
+    own = (one for one in list_denials(store, since, until + SELINUX_ALERT_S) if one.node == node and one.target)
     last = {(one.activity.subject, one.ts > until + 1): one for one in own}
     for denial in sorted(last.values(), key=lambda one: abs(one.ts - until))[:MAX_DENIALS]:
         programs = {denial.detail.lower(), *list_other_names({denial.detail.lower()})}
         name = re.escape(denial.target.rstrip("/").rpartition("/")[2])
-        lag_s = ALERT_S if denial.activity.tool else SAME_MOMENT_S
+        lag_s = SELINUX_ALERT_S if denial.activity.tool else SAME_MOMENT_S
         for line in read_lines(store, node, denial.ts - lag_s, denial.ts + SAME_MOMENT_S):
             is_met = line.program.lower().partition("(")[0] in programs and "permission denied" in line.message.lower()
             if is_met and (named := re.search(rf"(?<![\w.-])(?:/[\w./@+-]*/|/)?{name}(?!\.?[\w-])", line.message)):

@@ -18,7 +18,7 @@ SIGNS = ("knet.link_down", "totem.token_late", "totem.token_lost", "heartbeat.li
 STALLS = ("totem.paused", "totem.not_scheduled", "totem.schedule_missed")
 LINK_LOSS_SIGNS_S = 60.0  # in which the signs of one loss follow the first
 LINK_LOSS_TO_LEAVE_S = 180.0  # from the first sign to the membership without a node
-ASSUMED_TOKEN_S = 10.0
+ASSUMED_TOKEN_S = 10.0  # the token timeout if it is unknown; CMAN's default, which is the longest
 
 
 class LinkLoss(NamedTuple):

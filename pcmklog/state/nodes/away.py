@@ -5,6 +5,7 @@ from itertools import pairwise
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.windows import DYING_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.intervals import group_intervals
@@ -19,7 +20,6 @@ How = Literal["stopped", "not started", "lost", "separated", "no pacemaker", "fa
 join; only its Corosync runs; the cluster was started there and did not stay up; its Pacemaker runs and
 has not joined."""
 ENABLED_START_S = 10.0  # after a boot, by when an enabled Corosync has logged its start
-ENDING_S = 5.0  # after a node has left, in which a failure of its units is part of that
 
 
 class Away(NamedTuple):
@@ -48,7 +48,7 @@ def list_nodes_away(store: Store, at: float, *, voters: bool = False) -> list[Aw
 
 
 def _add_failure(store: Store, away: Away, at: float) -> Away:
-    failure = None if away.how == "separated" else find_failed_start(store, away.node, away.since + ENDING_S, at)
+    failure = None if away.how == "separated" else find_failed_start(store, away.node, away.since + DYING_S, at)
     return away._replace(how="failed to start", event=failure.event, failure=failure) if failure else away
 
 

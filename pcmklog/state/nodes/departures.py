@@ -27,7 +27,7 @@ from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
 TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
-STALLED_S = 300.0  # from the start of a shutdown to the request to fence the node for it
+STALLED_SHUTDOWN_S = 300.0  # from the start of a shutdown to the request to fence the node for it
 LATE_STOP_S = 60.0  # after its fencing, in which a node that lives on stops by itself
 
 
@@ -192,7 +192,7 @@ def _list_shutdowns(store: Store) -> Iterator[tuple[str, float, float]]:
     )
     for row in store.table("sequence"):
         is_dated_stop = row.kind == "shutdown" and row.began is not None
-        if is_dated_stop and not fencings.has(row.node, row.began - LATE_STOP_S, row.began + STALLED_S):
+        if is_dated_stop and not fencings.has(row.node, row.began - LATE_STOP_S, row.began + STALLED_SHUTDOWN_S):
             yield row.node, row.began - SAME_LOSS_S, row.ended or row.began
     for row in store.table("state"):
         if (row.aspect, row.value) == ("shutdown", "asked"):

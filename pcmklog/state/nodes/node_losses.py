@@ -31,7 +31,7 @@ from pcmklog.store import Query, Row, Store, once
 TOKEN_HOLD_SHARE = 0.2
 """The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
 MAX_QUIET_BOUND_S = 600.0  # a log that was quiet for longer gives no useful bound
-BOOTING_S = 15.0  # from the first line of a boot to the start of Corosync
+EARLIEST_COROSYNC_S = 15.0  # from the first line of a boot to the start of Corosync
 MAX_SEARCHED = 20
 """Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
 MANAGER_ROLES = ("controller", "executor", "remote")
@@ -264,7 +264,8 @@ class _LossDater:
         """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
         start = read_returns(self._store)[node].find_first(["corosync"], noticed + SAME_MOMENT_S, off + SAME_MOMENT_S)
         return bool(
-            start and unknown_first(load_event_times(self._store)[node].last(before=start.ts - BOOTING_S)) < noticed
+            start
+            and unknown_first(load_event_times(self._store)[node].last(before=start.ts - EARLIEST_COROSYNC_S)) < noticed
         )
 
     def _find_pause(self, node: str, ended: float) -> float | None:

@@ -6,7 +6,7 @@ from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.witnesses.corosync import list_reloads
-from pcmklog.state.procedures.witnesses.corosync_files import LOADING_S, list_dated_backups, map_last_files
+from pcmklog.state.procedures.witnesses.corosync_files import EDIT_TO_RELOAD_S, list_dated_backups, map_last_files
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 
@@ -27,7 +27,7 @@ def map_unloaded_settings(store: Store) -> dict[str, set[str]]:
         loaded = max(last_reload, run.began if run and run.began else -inf)
         if version.written <= loaded + SAME_MOMENT_S:
             continue
-        since = max(loaded, version.written - LOADING_S)
+        since = max(loaded, version.written - EDIT_TO_RELOAD_S)
         earlier = [file for saved, file in list_dated_backups(store, node) if saved >= since] or unedited
         if earlier:
             unloaded[node] = {path for old in earlier for path in _list_changed_paths(old, version.file)}

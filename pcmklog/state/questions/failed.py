@@ -34,7 +34,7 @@ from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, times
 
 RESTART_SEARCH_S = 3600.0  # after a failure, in which a start counts as its recovery
-SOON_S = 20.0  # seconds that a recovery may take to show
+RECOVERY_SHOWN_S = 20.0  # that a recovery may take to appear in the log
 MAX_CASES = 20
 DETAIL_LOGS = ("pacemaker11", "pacemaker2")  # formats
 CODE = compile_lazily(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
@@ -185,7 +185,7 @@ def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:
     if again.fact.is_yes:
         did.append(f"it was started on {again.node} at {clock(again.at)}")
         proofs += (line for line in again.fact.evidence if isinstance(line, int))
-    elif not facts.covered.covers(failure.ts, SOON_S):
+    elif not facts.covered.covers(failure.ts, RECOVERY_SHOWN_S):
         known = f"{listing(did)}; " if did else ""
         return Answer(question, UNKNOWN, f"{known[:1].upper()}{known[1:]}the log ends here.", tuple(proofs))
     if did:

@@ -40,7 +40,7 @@ from pcmklog.words import clock, duration, listing
 
 MIN_LOG_AFTER_S = 60.0  # seconds of logs after a loss that show whether it does
 FENCING_NEAR_LOSS_S = 120.0  # seconds between the loss of a node and its fencing, in either order
-SURVIVAL_S = 15.0  # seconds after which a node that still logs was alive
+ALIVE_AFTER_LOSS_S = 15.0  # a node that still logs this long after its loss was alive
 MAX_CASES = 20
 LAST = "select id, ts, daemon, text from event where node = ? and ts <= ?::double order by ts desc, id desc limit 1"
 NEXT = """
@@ -152,7 +152,7 @@ def _answer_last_line(store: Store, lost: _Loss) -> Answer:
     if last is None:
         return answer_missing(question, f"log of {lost.node} from before that time", request_logs(lost.node, lost.ts))
     reported = f"{last.daemon}: {last.text[:100]}"
-    later = store.one(NEXT, lost.node, until + SURVIVAL_S, until + AFTERMATH_S) if boot is None else None
+    later = store.one(NEXT, lost.node, until + ALIVE_AFTER_LOSS_S, until + AFTERMATH_S) if boot is None else None
     if later is not None:
         text = f"It kept running: it logged at {clock(last.ts)} ({reported}) and again at {clock(later.ts)}."
         return Answer(question, YES, text, (last.id, later.id))

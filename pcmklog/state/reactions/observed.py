@@ -5,7 +5,7 @@ from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import is_between
-from pcmklog.common.windows import STONITH_TIMEOUT_S
+from pcmklog.common.windows import SAME_MOMENT_S, STONITH_TIMEOUT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event
 from pcmklog.parsers.cib.values import parse_duration_ms, parse_int
@@ -20,8 +20,7 @@ from pcmklog.store import Store, once
 
 TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's words
 TIMER, RECHECK = "controller.timer", "I_PE_CALC"  # a kind of event, and the input of one timer
-TIMER_S = 2.0  # from a timer to its plan
-MIN_QUEUE_S = 5.0
+MIN_QUEUE_S = 5.0  # an operation that waits for less was not held up by other operations
 DEVICE_RESULT, REMOTE_LOST = "fencing.device_result", "controller.remote_lost"
 SIDE_STEPS = "stage in ('request', 'result') and task in ('notify', 'migrate_to', 'migrate_from')"
 STARTS = "stage = 'request' and task in ('start', 'migrate_to')"
@@ -40,7 +39,7 @@ def list_logged(store: Store, kinds: Collection[str], since: float, until: float
 def _find_target(store: Store, at: float) -> str:
     """Return the only node that was being fenced at a time, or ""."""
     spans = ((row.target, row.wanted or row.tried, row.ended) for row in read_fencings(store))
-    targets = {node for node, began, ended in spans if began and ended and began - TIMER_S <= at <= ended}
+    targets = {node for node, began, ended in spans if began and ended and began - SAME_MOMENT_S <= at <= ended}
     return targets.pop() if len(targets) == 1 else ""
 
 
@@ -138,11 +137,13 @@ def list_outage_waits(store: Store, since: float, until: float) -> Iterator[Reac
 def list_queues(store: Store, transitions: Sequence[Transition], until: float) -> Iterator[Reaction]:
     """Yield the transitions whose starts were spread over some time, with the last resource; a group counts once."""
     busy = [each for each in transitions if sum(bool(move.target) for move in each.moves) > 1]
-    requests = [row for row in _list_start_requests(store) if busy[0].ts - TIMER_S <= row.ts <= until] if busy else []
+    requests = (
+        [row for row in _list_start_requests(store) if busy[0].ts - SAME_MOMENT_S <= row.ts <= until] if busy else []
+    )
     groups = {name: each.parent for name, each in index_services(store).items() if each.parent} if busy else {}
     for transition in busy:
         planned = {(strip_instance(move.resource), move.target) for move in transition.moves if move.target}
-        later = (row for row in reversed(requests) if row.ts >= transition.ts - TIMER_S)
+        later = (row for row in reversed(requests) if row.ts >= transition.ts - SAME_MOMENT_S)
         own = (row for row in later if (row.resource, row.node) in planned)
         firsts = {(groups.get(row.resource, row.resource), row.node): row for row in own}
         starts = sorted(firsts.values(), key=lambda row: row.ts)
@@ -156,6 +157,6 @@ def list_queues(store: Store, transitions: Sequence[Transition], until: float) -
 def list_timed_plans(timers: Sequence[Reaction], transitions: Sequence[Transition]) -> Iterator[Reaction]:
     """Yield the transitions with actions that only the periodic recheck brought about."""
     for timer in (each for each in timers if each.kind == f"{TIMER} {RECHECK}"):
-        plans = (each for each in transitions if each.moves and -1 <= each.ts - timer.ts <= TIMER_S)
+        plans = (each for each in transitions if each.moves and -1 <= each.ts - timer.ts <= SAME_MOMENT_S)
         if plan := next(plans, None):
             yield timer._replace(kind="rechecked", resource=strip_instance(plan.moves[0].resource))

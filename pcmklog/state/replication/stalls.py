@@ -16,7 +16,7 @@ from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store
 
 VARIANT = "cannot-write"  # of the findings
-FELT_S = 3.0  # for which writes fail or wait, before that is an outage
+STALLED_WRITES_S = 3.0  # for which writes fail or wait, before that is an outage
 
 
 class Stall(NamedTuple):
@@ -68,7 +68,7 @@ def list_write_gaps(
                 yield from _list_steady_errors(stall, signs, end)
                 continue
             since, until = stall.first.ts, _find_end(stall, end, BURST_GAP_S)
-            if coalesce(until, end) - since >= FELT_S:
+            if coalesce(until, end) - since >= STALLED_WRITES_S:
                 yield _make_gap(primary, since, since, until)
         yield from _list_waits(primary, [run for run in runs if run.node != primary.node], signs)
         yield from _list_last_wait(primary, signs)
@@ -94,10 +94,10 @@ def _list_steady_errors(stall: Stall, signs: Sequence[CopySign], end: float) -> 
     times = [ts for ts in own if stall.first.ts <= ts <= stall.last.ts]
     earliest = since = stall.first.ts
     for ts, following in pairwise((*times, inf)):
-        if following - ts <= FELT_S:
+        if following - ts <= STALLED_WRITES_S:
             continue
-        if ts - since >= FELT_S:
-            until = _find_end(stall, end, FELT_S) if following == inf else ts
+        if ts - since >= STALLED_WRITES_S:
+            until = _find_end(stall, end, STALLED_WRITES_S) if following == inf else ts
             yield _make_gap(stall.primary, earliest, since, until)
             earliest = following
         since = following
@@ -129,8 +129,8 @@ def _list_waits(primary: Run, others: Sequence[Run], signs: Sequence[CopySign]) 
         own = [run for run in others if run.first_seen < release.ts and since < coalesce(run.until, inf)]
         ends = {run.until: run.ending for run in own if run.until is not None and run.until <= release.ts}
         losses = [one for one in near if one.ts > since and one.shows in ("behind", "timeout")]
-        began, floor = min([release.ts, *ends, *(one.ts for one in losses)]), release.ts + FELT_S
-        is_felt = release.ts - began >= FELT_S or any(one.shows == "timeout" for one in losses)
+        began, floor = min([release.ts, *ends, *(one.ts for one in losses)]), release.ts + STALLED_WRITES_S
+        is_felt = release.ts - began >= STALLED_WRITES_S or any(one.shows == "timeout" for one in losses)
         if own and is_felt and "stopped" not in ends.values():
             yield _make_wait(primary, began, release.ts)
 
@@ -142,7 +142,7 @@ def _list_last_wait(primary: Run, signs: Sequence[CopySign]) -> Iterator[WriteGa
     own = [one for one in signs if primary.covers(one.ts)]
     last = next((one for one in reversed(own) if one.shows in (*FOLLOWING, "released", "unconfirmed")), None)
     began = next((one.ts for one in own if last and one.shows == "timeout" and one.ts > last.ts), inf)
-    if last and last.shows == "sync" and FELT_S <= primary.until - began <= MONITOR_DELAY_S:
+    if last and last.shows == "sync" and STALLED_WRITES_S <= primary.until - began <= MONITOR_DELAY_S:
         yield _make_wait(primary, began, primary.until)
 
 

@@ -12,7 +12,7 @@ from pcmklog.state.resources.failures import SAME_FAILURE_S
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Store, once
 
-PAUSE_S = 5.0  # a monitor is also cancelled just before each stop
+MONITOR_CANCELLED_S = 5.0  # a monitor is also cancelled just before each stop
 NAMING_KINDS = ("resource.unexpected_result", "attrd.set", "process.timed_out", "executor.timed_out")
 """Lines beside the result that name a failed monitor with its interval; in syslog the result itself does not."""
 
@@ -51,7 +51,7 @@ class Monitors:
         timeout = read_timeout(row.timeout_text) if row.timed_out else None
         began = row.ts - (timeout or 0.0)
         paused = min((ts for which, ts in self.paused.items() if not named or which in (named, None)), default=inf)
-        if paused < row.ts - PAUSE_S:  # the first monitor after a pause
+        if paused < row.ts - MONITOR_CANCELLED_S:  # the first monitor after a pause
             onset = Onset(max(began, since), max(paused - (interval or 0.0), since), row.ts, "monitor", row.id)
         elif interval is None or (row.timed_out and not timeout):
             onset = Onset(max(began, since), None, row.ts, "monitor", row.id)

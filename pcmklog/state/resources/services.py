@@ -9,7 +9,7 @@ from math import inf
 from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S, REACTION_S
+from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S, REACTION_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
@@ -62,7 +62,6 @@ order by i.source, w.path
 IMPLICIT = compile_lazily(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 REMOTE = ("ocf", "remote")  # the agent of the connection to a remote node
 WRAPPERS = ("master", "clone", "bundle")
-WAKING_S = 2.0  # too short for a service to count as back after a pause
 PAUSE_SIGNS: Mapping[str, Sign] = {"machine": "pause", "all-silent": "silence"}
 
 
@@ -260,7 +259,11 @@ def _add_pause(services: list[Course], pause: Pause) -> None:
         runs = (run for run in service.runs if run.role == role.name and run.covers(since) and run.covers(until))
         hosts = {*(run.node for run in runs), *(node for node, began in role.nodes.items() if began.ts <= since)}
         for one in service.outages if pause.extent == "machine" else ():  # the node was fenced as it woke
-            if one.source == pause.node and one.onset.earliest == since and latest < one.onset.ts <= until + WAKING_S:
+            if (
+                one.source == pause.node
+                and one.onset.earliest == since
+                and latest < one.onset.ts <= until + SAME_MOMENT_S
+            ):
                 one.onset = one.onset._replace(ts=since, latest=latest, sign="pause")
         others = (one.onset for one in service.outages if not one.ended or one.ended.ts > since)
         if hosts == {pause.node} and all(coalesce(onset.earliest, onset.ts) > until for onset in others):

@@ -17,7 +17,7 @@ from pcmklog.store import Row, Store
 
 WAITING_S = 5.0  # the cluster plans a start in less
 WAIT_HANDOVER_S = 2.0  # from the end of one activity to the start of what waited for it
-SKEW_S = 0.5  # by which the clocks of two nodes may put these in the wrong order
+HANDOVER_SKEW_S = 0.5  # by which the clocks of two nodes may put these in the wrong order
 MAX_CHAIN, MAX_PARALLEL = 50, 20  # operations of other resources that are followed back, and compared at each step
 HOLDUPS: tuple[WaitKind, ...] = ("delay", "fencing", "election")  # of those at the same time, the first counts
 WITHIN_FENCING: tuple[WaitKind, ...] = ("detection", "delay")
@@ -130,7 +130,7 @@ def _explain_gap(gap: Wait, node: str, activities: Activities) -> list[Wait]:
     chain: list[Wait] = []
     until = gap.ended
     while until - gap.began > WAIT_HANDOVER_S and len(chain) < MAX_CHAIN:
-        ending = activities.list_ending(until - WAIT_HANDOVER_S, until + SKEW_S, MAX_PARALLEL)
+        ending = activities.list_ending(until - WAIT_HANDOVER_S, until + HANDOVER_SKEW_S, MAX_PARALLEL)
         first = min(ending, key=lambda wait: wait.began, default=None)
         if first is None or first.began >= until:
             break

@@ -11,7 +11,7 @@ from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun
 from pcmklog.store import Row, Store, once
 
-FOLLOWS_S = 3.0  # after Pacemaker's end, in which the init system goes on to the next unit
+NEXT_UNIT_S = 3.0  # after Pacemaker's end, in which the init system goes on to the next unit
 HOST_SHUTDOWN = "system.shutting_down"
 UNITS = r"\b(corosync|sbd)\.service|Corosync Cluster Engine|Shared-storage based fencing"  # sbd is PartOf Corosync
 
@@ -25,7 +25,7 @@ def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
         return
     ends = _index_pacemaker_stops(runs)
     for run in lost:
-        mcp = None if run.ended is None else ends.first(run.node, run.ended - FOLLOWS_S, run.ended + FOLLOWS_S)
+        mcp = None if run.ended is None else ends.first(run.node, run.ended - NEXT_UNIT_S, run.ended + NEXT_UNIT_S)
         if not (mcp := mcp or _find_last_stop(run, starts, ends)):
             continue
         if sign := _find_stop_sign(store, run, mcp):
@@ -46,8 +46,8 @@ def _find_stop_sign(store: Store, run: DaemonRun, mcp: Row) -> Row | None:
     """Return the event that shows a unit's stop or the host's shutdown around the time when Pacemaker stopped."""
     of_host, of_units = _index_signs(store)
     # A Corosync that logged the begin of its stop and no end may have hung.
-    sign = of_units.first(run.node, mcp.ts, mcp.ts + FOLLOWS_S) if run.stopping is None else None
-    return sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + FOLLOWS_S)
+    sign = of_units.first(run.node, mcp.ts, mcp.ts + NEXT_UNIT_S) if run.stopping is None else None
+    return sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + NEXT_UNIT_S)
 
 
 def _lacks_end(run: DaemonRun, starts: TimeIndex) -> bool:
@@ -63,7 +63,7 @@ def _find_last_stop(run: DaemonRun, starts: TimeIndex, ends: TimeIndex) -> Row |
     if run.role != MESSAGING or run.last is None or not (successor := starts.after(MESSAGING, run.last)):
         return None
     stop = ends.last(run.node, successor.ts)
-    if stop is None or stop.ts < run.last - FOLLOWS_S or starts.has(MCP, stop.ts, successor.ts):
+    if stop is None or stop.ts < run.last - NEXT_UNIT_S or starts.has(MCP, stop.ts, successor.ts):
         return None
     return stop
 

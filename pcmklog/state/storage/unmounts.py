@@ -17,7 +17,7 @@ from pcmklog.store import Store
 UNMOUNT = compile_lazily(r"Couldn't unmount (/[^\s;,]*)")
 REQUESTED, UNMOUNTED = "block.unmount_requested", "agent.unmounted"
 SEARCHES = ("block.no_process_signalled", "agent.signalled")
-HELD_S = 20.0
+HELD_MOUNT_S = 20.0  # an unmount that is busy for this long has delayed the stop
 FIRST_SEARCH_S = 10.0  # a later search follows an attempt that failed
 NEXT_ATTEMPT_S = 30.0  # at most, within one run of the agent
 
@@ -56,7 +56,7 @@ def list_held_unmounts(store: Store) -> Iterator[HeldUnmount]:
         if event.kind != UNMOUNTED:
             busy = own.busy or (event if refused or event.ts - own.began >= FIRST_SEARCH_S else None)
             running[event.node, resource] = own._replace(last=event.ts, busy=busy)
-        elif resource and own.busy and event.ts - own.began >= HELD_S:
+        elif resource and own.busy and event.ts - own.began >= HELD_MOUNT_S:
             held = HeldUnmount(resource, event.node, folder, own.began, event.ts, (own.busy.id, event.id))
             if not _has_failed(store, held):
                 yield held

@@ -32,7 +32,7 @@ MAX_SUSPECTS = 3
 LOCAL = ("/etc/", "/usr/", "/lib/", "/run/", "/var/")
 OF_STOPS = ("operation", "unit-written")  # the kinds of changes that a good start does not clear for a stop
 NEAR_S = 600.0  # a change of this age is judged even if it is older than the last success, for the reader's sake
-REPAIR_S = 180.0  # from a harm to the command that takes back what a boot has ended already
+UNDO_COMMAND_S = 180.0  # from a failure to the command that undoes a change which a boot has already ended
 
 Refutation = Literal[
     "other node", "not needed", "undone", "too early", "not loaded", "undated", "content", "restored",
@@ -298,7 +298,7 @@ class _Trial:
     def _was_taken_back(self) -> bool:
         """Return whether a dated command undid just this change after the harm."""
         harm, change = self.harm, self.change
-        until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else -inf)
+        until = max(harm.at + UNDO_COMMAND_S, harm.ended if harm.ended < inf else -inf)
         undos = (one for one in self.history.list_between(harm.at, until) if one.node == change.node)
         return any(undoes(one, change) and (one.kind != "written" or restores(one, change)) for one in undos)
 

@@ -22,7 +22,7 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.rules.checks.fence_devices import Device
 
-ACTION_S = 15.0  # that a device takes to switch, where no result is logged or it comes late
+POWER_SWITCH_S = 15.0  # that a device takes to switch, where no result is logged or it comes late
 OUTLIVED_S = (10.0, 120.0)  # after its fencing, in which a line of the target without a boot shows that it ran on
 HOST_MAP = "pcmk_host_map"
 PLUGS = ("plug", "port")
@@ -83,7 +83,7 @@ def _list_coincidences(case: Case) -> Iterator[tuple[FencingRow, NodeLoss, float
             continue
         for row in own:
             began = require_time(row.tried)
-            ended = min(row.ended or inf if row.is_done else inf, began + ACTION_S)
+            ended = min(row.ended or inf if row.is_done else inf, began + POWER_SWITCH_S)
             if row.target != loss.node and began - SAME_MOMENT_S <= fell <= ended + SAME_MOMENT_S:
                 yield row, loss, fell
 
@@ -100,7 +100,7 @@ def _has_outlived(store: Store, row: FencingRow) -> bool:
         return False
     since, until = (row.ended + seconds for seconds in OUTLIVED_S)
     starts = store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started", node=row.target)
-    if any(is_between(one.ts, row.ended - ACTION_S, until + FENCING_RESULT_S) for one in starts):
+    if any(is_between(one.ts, row.ended - POWER_SWITCH_S, until + FENCING_RESULT_S) for one in starts):
         return False
     return (load_event_times(store)[row.target].last(before=until) or -inf) >= since
 

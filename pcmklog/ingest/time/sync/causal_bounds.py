@@ -27,7 +27,6 @@ order by e.id
 TRANSITION_STARTED = "transition.started"
 MAX_PAIRS = 100  # pairs of one key; so many tell nothing
 MAX_ROUND_TRIP_S = 1.0  # what is sent to and fro within that time is one sync point
-NARROW_S = 0.05  # so close the bounds of a sync point have to be
 PART_OF = {(True, False): 0.75, (False, True): 0.25, (True, True): 0.5, (False, False): 0.5}
 """Whether the higher and the lower bound is that of a message alone -> where between them the clocks agree."""
 MAX_VIOLATION_S = 2.0  # seconds by which an effect is before its cause, so that the clock is to blame
@@ -176,7 +175,7 @@ def _make_sync_point(node: str, group: Sequence[tuple[float, float, bool, Causal
     """Return a sync point between close bounds: nearer to that of a message than to that of work."""
     highest = min((one for one in group if one[2]), key=lambda one: one[1], default=None)
     lowest = max((one for one in group if not one[2]), key=lambda one: one[1], default=None)
-    if highest is None or lowest is None or not -MAX_DRIFT_S <= highest[1] - lowest[1] <= NARROW_S:
+    if highest is None or lowest is None or not -MAX_DRIFT_S <= highest[1] - lowest[1] <= CLOCK_NOISE_S:
         return None
     bound, part = highest[3], PART_OF[highest[3].prompt, lowest[3].prompt]
     at, ahead = (highest[0] + lowest[0]) / 2, lowest[1] + part * (highest[1] - lowest[1])

@@ -20,7 +20,7 @@ from pcmklog.ingest.time.sync.sync_points import MAX_DRIFT_RATE, SyncPoint, coun
 from pcmklog.store import Row, Store
 
 MIN_STEP_S = 2.0  # seconds; less may be a line that was written late
-MIN_SILENT_STEP_S = 5.0
+MIN_SILENT_STEP_S = 5.0  # the smallest step of a clock that is assumed without a line about it
 MIN_TIMES = 3  # sync points that make a line
 MAX_OUTLIER_SHARE = 0.25  # part of the sync points that may lie beside it
 STARTS = ("corosync.started", "kernel.booted", "system.booted")

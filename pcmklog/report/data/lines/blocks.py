@@ -22,7 +22,7 @@ PROGRAM = compile_lazily(rb"(?<!\S)[^\s\[:]++(?:\[\]|: )")  # in a line without 
 NO_DIGITS = dict.fromkeys(b"0123456789")
 MAX_HEADER = 160
 BLOCK_PAGES = 64
-DENSE_S = 1.0  # the lines of a page that spans no more get their own times only if they are chosen
+DENSE_PAGE_S = 1.0  # the lines of a page that spans no more get their own times only if they are chosen
 HELD_LINES = 100_000  # up to which blocks stay unpacked between scanning and reading
 
 
@@ -223,7 +223,7 @@ class ServiceBlock:
         for start in range(0, len(texts), PAGE_LINES):
             page = texts[start : start + PAGE_LINES]
             first, final = self._find_time(page[:1], last), self._find_time(page[::-1], last)
-            if 0 <= final - first <= DENSE_S:
+            if 0 <= final - first <= DENSE_PAGE_S:
                 earliest[start : start + PAGE_LINES], latest[start : start + PAGE_LINES] = first, final
             else:
                 for index, ts in enumerate(map(self._clock.read_time, page), start):

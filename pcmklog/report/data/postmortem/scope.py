@@ -10,7 +10,7 @@ from pcmklog.report.facts import Row
 from pcmklog.words import NOBODY, full_stop, list_first, listing
 
 CLUSTER_FORMATS = ("corosync", "pacemaker")  # how the formats of the daemons' own files begin
-SHORTER_S = 600.0  # by which a node's logs may fall short of the bundle's without a word
+SHORTER_LOG_S = 600.0  # by which a node's logs may fall short of the bundle's without a word
 MAX_LISTED = 4
 MIN_SAME_CHARS = 20  # of a message, from which on another line that has it is the same error
 MAX_ERROR_LINES = 1
@@ -126,7 +126,7 @@ def _describe_limits(report: Report) -> list[str]:
             wording.measure_seconds(node.get("added", first), span[0]) or 0,
             wording.measure_seconds(span[1], node.get("removed", last)) or 0,
         )
-        > SHORTER_S
+        > SHORTER_LOG_S
     ]
     return [usual[0], *short[:MAX_LISTED], *usual[1:]]
 

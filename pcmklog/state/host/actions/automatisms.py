@@ -17,8 +17,8 @@ from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_sys
 from pcmklog.store import Store
 
 ANNOUNCED_S = 10.0  # from a program's line to the stop that it announces
-PACKAGE_S = 60.0  # from the line about a package to the restart by its scripts
-PROMPT_S = 10.0  # from the begin of a job whose end is not logged to a stop that may be its own
+PACKAGE_SCRIPT_S = 60.0  # from the line about a package to the restart by its scripts
+JOB_TO_STOP_S = 10.0  # from the begin of a job whose end is not logged to a stop that may be its own
 MARKS = (b"orosync", b"acemaker")
 STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b(?![-/]|\.(?:log|conf))")
 STOPS = compile_lazily(r"(?i)\b(?:restart|stop)(?:p?ing)?\b|state=(?:restarted|stopped)")
@@ -51,7 +51,7 @@ def find_stack_stopper(store: Store, node: str, at: float) -> Automatism | None:
             found = _describe_job(store, job, "stopped the cluster software")
             text = f"{found.text}; {said.text}" if said else found.text
             return found._replace(text=text, proofs=(*(said.proofs if said else ()), *found.proofs))
-    for one in read_package_changes(store, at - PACKAGE_S, at + ROUNDING_S):
+    for one in read_package_changes(store, at - PACKAGE_SCRIPT_S, at + ROUNDING_S):
         if one.node == node and one.kind == "package" and STACK.fullmatch(one.subject):
             text = f"the {one.text}, and Pacemaker was stopped with that"
             return Automatism("package", one.subject, one.subject, text, one.ts, (one.proof,))
@@ -74,7 +74,7 @@ def _stops_stack(line: str) -> bool:
 
 
 def _is_near(job: JobRun, at: float) -> bool:
-    return job.ended is not None or at - job.began <= PROMPT_S
+    return job.ended is not None or at - job.began <= JOB_TO_STOP_S
 
 
 def _list_running_jobs(store: Store, node: str, at: float) -> list[JobRun]:

@@ -21,7 +21,7 @@ from pcmklog.store import Store
 STOPPING, STARTING = ("Requires", "PartOf", "BindsTo"), ("Requires", "Wants", "BindsTo")
 SAME_TRANSACTION_S = 0.25  # between two jobs of one transaction
 IMMEDIATE_S = 0.02  # the same, if nothing delays systemd
-LONGEST_JOB_S = 300.0
+DEPENDENCY_SEARCH_S = 300.0  # around a stop or start, in which the other jobs of its transaction are read
 ENDS = ("stopping", "stopped", "deactivated", "failed")
 
 
@@ -40,7 +40,7 @@ class Dependency(NamedTuple):
 
 def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
     """Return the units that went down together with a unit.  A declared or immediate one excludes the others."""
-    steps = read_unit_changes(store, node, at - ROUNDING_S, at + LONGEST_JOB_S, with_mounts=True)
+    steps = read_unit_changes(store, node, at - ROUNDING_S, at + DEPENDENCY_SEARCH_S, with_mounts=True)
     own = [step for step in steps if step.unit == unit and step.action in ("stopping", "stopped")]
     if not own:
         return []
@@ -56,7 +56,7 @@ def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> lis
 
 def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
     """Return the first unit that was started together with a unit, and whose file pulls that unit in."""
-    steps = read_unit_changes(store, node, at - LONGEST_JOB_S, at + LONGEST_JOB_S)
+    steps = read_unit_changes(store, node, at - DEPENDENCY_SEARCH_S, at + DEPENDENCY_SEARCH_S)
     starts = [step for step in steps if step.action in ("starting", "started", "finished")]
     own = [step.ts for step in starts if step.unit == unit and step.ts >= at - ROUNDING_S][:2]
     near = [step for step in starts if own and own[0] - ROUNDING_S <= step.ts <= own[-1] + ROUNDING_S]

@@ -18,7 +18,7 @@ from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
-READY_S = 300.0  # after its start, in which a unit may still be getting ready
+UNIT_READY_S = 300.0  # after its start, in which a unit may still be getting ready
 READY = compile_lazily(
     r"(?i)\b(?:ready|listening|accepting|serving|online|operational|(?:is|are|now) (?:up|available))\b"
 )
@@ -87,7 +87,7 @@ class SequenceUnits:
         times = self.times.get(name)
         if times is None or times.done is None or times.has_failed or name not in self.surveyed:
             return
-        until = min(times.done + READY_S, self.until)
+        until = min(times.done + UNIT_READY_S, self.until)
         texts = (text for text in self.surveyed[name].texts if text.node == self.sequence.node)
         messages = _select_ready_messages([text for text in texts if text.ts and int(times.first) <= text.ts <= until])
         # A unit that the cluster waits for may announce its parts one by one.  It is ready with the last of them.

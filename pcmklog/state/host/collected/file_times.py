@@ -17,7 +17,7 @@ from pcmklog.store import Store
 LISTING = CommandOutput.named("ls [a-zA-Z]+")
 # A file that is older than six months has its year in place of a time, and is of no interest.
 FILE = compile_lazily(r"-[-rwxsStT]{9}.*? ((?:\d{4}-\d\d-\d\d|[A-Z][a-z]{2} [ \d]\d) \d\d:\d\d) (?P<name>\S.*)")
-PRECISION_S = 60.0
+LISTING_PRECISION_S = 60.0  # a listing of files gives their times in whole minutes
 
 
 class FileTime(NamedTuple):

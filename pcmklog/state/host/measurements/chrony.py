@@ -18,7 +18,8 @@ NUMBER = r"-?\d\.\d+e[+-]\d\d"
 # The offset, the leap status (`?` if not synchronised), and the correction that is still to be made.
 LOG_ENTRY = compile_lazily(rf"(\S+ \S+) +(?:\S+ +){{4}}({NUMBER}) [N+-] +\d+ +{NUMBER} +({NUMBER})")
 CHRONY_POLL_S = 1100.0  # by default chrony measures at least every 1024 s
-NORMAL_BELOW_S, ABNORMAL_FROM_S = 0.1, 1.0
+ABNORMAL_FROM_S = 1.0  # a larger error changes the order of log lines
+NORMAL_BELOW_S = 0.1  # a smaller error is usual for a synchronized clock
 
 
 def measure_clock(store: Store, node: str, since: float, until: float) -> Iterator[Measurement]:

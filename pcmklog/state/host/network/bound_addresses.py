@@ -17,7 +17,7 @@ from pcmklog.model import Line
 from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files
 from pcmklog.store import Query, Row, Store, once
 
-START_SLACK_S = 0.5
+BIND_BEFORE_START_S = 0.5  # by which the line about an address can be dated before the start of its Corosync
 LINES = Query(
     requires="totem.link_configured | totem.interface_up",
     sql="""
@@ -66,7 +66,7 @@ def list_bound_addresses(store: Store, node: str) -> list[BoundAddress]:
     begins = sorted(run.began for run in runs if run.began is not None)
     by_run: dict[float | None, list[Row]] = {}
     for row in _group_lines(store).get(node, ()):
-        place = bisect_right(begins, row.ts + START_SLACK_S)
+        place = bisect_right(begins, row.ts + BIND_BEFORE_START_S)
         by_run.setdefault(begins[place - 1] if place else None, []).append(row)
     return [bound for began, rows in by_run.items() for bound in _list_of_run(node, began, rows)]
 

@@ -17,7 +17,7 @@ from pcmklog.state.procedures.model import STEP_REACTION_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync import list_new_encryption, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
-    LOADING_S,
+    EDIT_TO_RELOAD_S,
     FileVersion,
     list_device_events,
     list_links,
@@ -38,7 +38,9 @@ def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
     work, files = inspection.work, map_last_files(inspection.store)
     files = {node: version for node, version in sorted(files.items()) if node not in inspection.removed}
     written = max((version.written or -inf for version in files.values()), default=-inf)
-    is_own = work.began - LOADING_S <= written <= work.ended + LOADING_S and inspection.is_last_with("same-files")
+    is_own = work.began - EDIT_TO_RELOAD_S <= written <= work.ended + EDIT_TO_RELOAD_S and inspection.is_last_with(
+        "same-files"
+    )
     return files if is_own else {}
 
 
@@ -171,7 +173,7 @@ def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
     if key.command is None or any(event.ts and event.ts >= key.began for event in store.events("totem.crypto_changed")):
         return
     members = [node.name for node in store.table("node") if node.has_logs and node.name not in inspection.removed]
-    copies = list_commands(store, "key-copied", key.began, key.began + LOADING_S)
+    copies = list_commands(store, "key-copied", key.began, key.began + EDIT_TO_RELOAD_S)
     reached = {key.command.node, *(word for copy in copies for word in WORD.findall(copy.subject))}
     stale = [node for node in members if _runs_with_older_file(store, node, key.ts)]
     if stale and reached.issuperset(members) and list_packets_of_other_key(store):

@@ -16,7 +16,7 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
-FIRST_CONFIGURATION_S = 600.0
+FIRST_CONFIGURATION_S = 600.0  # after a cluster's first start, in which a new CIB is part of its setup
 
 
 def load_cib_before(store: Store, at: float) -> Cib | None:

@@ -11,7 +11,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.procedures.model import WorkStep, load_step_kinds
 from pcmklog.store import Store
 
-SLOWEST_S = 600.0  # that a command takes which works on all nodes
+CLUSTER_WIDE_COMMAND_S = 600.0  # that a command takes which works on all nodes
 LOCAL_KINDS = ("stop", "reboot", "standby", "by-hand")  # whose commands are for the own node, or one that they name
 
 
@@ -34,7 +34,7 @@ def add_command(store: Store, step: WorkStep) -> WorkStep:
     """Return a step with the last command that asked for it; that of a person counts before what it made pcsd run."""
     if step.command:
         return step
-    earlier = list_commands(store, step.kind, step.ts - SLOWEST_S, step.ts + SAME_MOMENT_S)
+    earlier = list_commands(store, step.kind, step.ts - CLUSTER_WIDE_COMMAND_S, step.ts + SAME_MOMENT_S)
     own = [
         typed for typed in earlier if step.ts <= (typed.until or typed.ts) + COMMAND_EFFECT_S and _is_for(typed, step)
     ]

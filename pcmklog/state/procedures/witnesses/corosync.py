@@ -17,7 +17,7 @@ from pcmklog.state.procedures.model import STEP_REACTION_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync_files import (
-    LOADING_S,
+    EDIT_TO_RELOAD_S,
     list_device_events,
     list_file_steps,
     map_last_files,
@@ -106,7 +106,7 @@ def _list_device_stops(store: Store) -> Iterator[WorkStep]:
 
 def _date_by_reload(step: WorkStep, reloads: Sequence[Reload]) -> WorkStep:
     """Return a change at the time of the reload that put it into effect, if there is one."""
-    later = (reload.ts for reload in reloads if -1 <= reload.ts - step.ts <= LOADING_S)
+    later = (reload.ts for reload in reloads if -1 <= reload.ts - step.ts <= EDIT_TO_RELOAD_S)
     return step if step.kind == "edit" else step._replace(ts=next(later, step.ts))
 
 
@@ -114,7 +114,7 @@ def _infer_encryption(store: Store, edits: Sequence[WorkStep]) -> Iterator[WorkS
     """Yield that an edit of unknown content was one of the encryption, if packets were unreadable only after it."""
     if [step.kind for step in edits] == ["edit"] and not store.has("totem.crypto_changed"):
         first = next(iter(list_unreadable_packets(store)), None)
-        if first and 0 <= (first.ts or inf) - edits[0].ts <= LOADING_S:
+        if first and 0 <= (first.ts or inf) - edits[0].ts <= EDIT_TO_RELOAD_S:
             yield WorkStep(edits[0].ts, "cipher", first.id)
 
 
@@ -149,7 +149,7 @@ def _compare_addresses(store: Store, loads: Sequence[float]) -> Iterator[WorkSte
             continue
         link, address = event.fields["link"], event.fields["address"]
         old, known[event.node, link] = known.get((event.node, link), ""), address
-        earlier = list_commands(store, "address", event.ts - LOADING_S, event.ts) if old != address else []
+        earlier = list_commands(store, "address", event.ts - EDIT_TO_RELOAD_S, event.ts) if old != address else []
         command = next((typed for typed in earlier if address in WORD.findall(typed.subject)), None)
         if old not in ("", address) or (command and link == "0"):
             yield WorkStep(event.ts, "address", event.id, event.node, link, old, address, command=command)
@@ -159,8 +159,8 @@ def _read_commands(store: Store, loads: Sequence[float]) -> Iterator[WorkStep]:
     """Yield the changes that a command names, if Corosync read its files afterwards, or one was written then."""
     effects = sorted([*loads, *filter(None, (version.written for version in map_last_files(store).values()))])
     for kind in BY_COMMAND if effects else ():
-        for command in list_commands(store, kind, effects[0] - LOADING_S, effects[-1] + 1):
-            if any(-1 <= at - command.ts <= LOADING_S for at in effects):
+        for command in list_commands(store, kind, effects[0] - EDIT_TO_RELOAD_S, effects[-1] + 1):
+            if any(-1 <= at - command.ts <= EDIT_TO_RELOAD_S for at in effects):
                 yield WorkStep(command.ts + 1, kind, command.proof, command=command)
 
 

@@ -10,7 +10,7 @@ from re import fullmatch
 from typing import NamedTuple
 
 from pcmklog.common.times import is_after
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S, SYSLOG_START_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
@@ -23,9 +23,8 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store, once
 
-LOADING_S = 600.0  # from an edit to the reload or start that is meant for it
+EDIT_TO_RELOAD_S = 600.0  # from an edit to the reload or start that is meant for it
 FILE_COLLECTION_S = 120.0  # that it takes to copy the files of a node
-OPENING_S = 5.0  # from the first line of a startup to that of Corosync
 MAX_LINKS = 8  # of knet
 DEVICE = "quorum.device.model"
 
@@ -69,7 +68,7 @@ def _date_opening_start(store: Store, began: float) -> float:
     runs = [run for run in read_runs(store) if run.role == MESSAGING]
     first = min((run.began for run in runs if run.began), default=inf)
     is_restart = any(run.ended and run.ended <= first for run in runs)
-    return first if first <= began + OPENING_S and not is_restart else -inf
+    return first if first <= began + SYSLOG_START_S and not is_restart else -inf
 
 
 def list_dated_backups(store: Store, node: str) -> list[tuple[float, ConfigFile]]:
@@ -94,10 +93,10 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
         for (at, old), (_, new) in pairwise(recent):
             if at >= began and sources[old.source].path.rpartition(".")[2].isdecimal():
                 yield from compare_versions(old, new, at)
-        is_own = recent and recent[-1][0] >= written - LOADING_S  # an older backup lacks other changes too
+        is_own = recent and recent[-1][0] >= written - EDIT_TO_RELOAD_S  # an older backup lacks other changes too
         yield from compare_versions(recent[-1][1] if is_own else oldest, last[node].file, written)
     file = last[edited[-1][1]].file
-    first = next(at for at, _ in edited if at >= edited[-1][0] - LOADING_S)
+    first = next(at for at, _ in edited if at >= edited[-1][0] - EDIT_TO_RELOAD_S)
     yield WorkStep(first, "edit", Line(file.source, 1), new=file.get("totem.token"))
     yield from _compare_with_device(store, file, first)
     yield from _compare_with_links(store, file, first)
@@ -130,7 +129,7 @@ def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[W
     """Yield the links that only one of a new file and the running Corosync has."""
     links = list_links(file)
     events = [*store.events("knet.link_down", "knet.link_up", "totem.link_configured")]
-    near = [event for event in events if abs((event.ts or inf) - at) <= LOADING_S]
+    near = [event for event in events if abs((event.ts or inf) - at) <= EDIT_TO_RELOAD_S]
     lost = {event.fields["link"]: event for event in near if event.kind == "knet.link_down"}
     for link in sorted(lost.keys() - links) if links else ():
         yield WorkStep(at, "link-removed", lost[link].id, subject=link)
@@ -152,9 +151,9 @@ def _compare_with_device(store: Store, file: ConfigFile, at: float) -> Iterator[
     events = list_device_events(store)
     if file.get(DEVICE):
         first = events[0] if events else None
-        if first and first.kind == "unit.starting" and -STEP_REACTION_S <= (first.ts or inf) - at <= LOADING_S:
+        if first and first.kind == "unit.starting" and -STEP_REACTION_S <= (first.ts or inf) - at <= EDIT_TO_RELOAD_S:
             yield WorkStep(at, "qdevice-added", first.id)
-    elif last := next((event for event in events if abs((event.ts or inf) - at) <= LOADING_S), None):
+    elif last := next((event for event in events if abs((event.ts or inf) - at) <= EDIT_TO_RELOAD_S), None):
         yield WorkStep(at, "qdevice-removed", last.id)
 
 

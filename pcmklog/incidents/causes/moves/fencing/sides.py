@@ -16,7 +16,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
 CROSSING_REQUESTS_S = 5.0  # between two requests that no delay separates; any useful delay is longer
-CUT_S = 15.0  # from a request to the last line of its target
+REQUEST_TO_LAST_LINE_S = 15.0  # from a request to the last line of its target
 
 
 class Side(NamedTuple):
@@ -41,7 +41,11 @@ def find_request(case: Case, question: WhyFound) -> Link | None:
 
 def select_race(sides: Sequence[Side]) -> tuple[Side, Side] | None:
     """Return two nodes that asked for each other's fencing within seconds, and whose logs both broke off then."""
-    cut = [side for side in sides if side.last_line is not None and abs(side.last_line - side.asked) <= CUT_S]
+    cut = [
+        side
+        for side in sides
+        if side.last_line is not None and abs(side.last_line - side.asked) <= REQUEST_TO_LAST_LINE_S
+    ]
     for one, other in combinations(cut, 2):
         is_mutual = one.target in other.askers and other.target in one.askers
         if is_mutual and abs(one.asked - other.asked) <= CROSSING_REQUESTS_S:
@@ -81,7 +85,9 @@ def _list_sides(case: Case) -> Iterator[Side]:
             boots = (row for row in case.store.table("boot") if row.node == episode.target and row.ts > asked)
             boot = min(boots, key=lambda row: row.ts, default=None)
             ends = (row.ended for row in read_fencings(case.store) if row.target == episode.target and row.is_done)
-            is_cut = boot and not any(at and asked + 2 * CUT_S < at < boot.ts for at in ends)  # else it was only quiet
+            is_cut = boot and not any(
+                at and asked + 2 * REQUEST_TO_LAST_LINE_S < at < boot.ts for at in ends
+            )  # else it was only quiet
             yield Side(
                 episode.target, episode.askers, asked, boot.last if boot and is_cut else None, episode.rows[0].id
             )

@@ -16,7 +16,7 @@ from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import Boot, list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_survey import UNIT_SURVEY_S, UnitText
-from pcmklog.state.host.boots.unit_times import READY_S
+from pcmklog.state.host.boots.unit_times import UNIT_READY_S
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
 
@@ -101,7 +101,7 @@ def _find_lateness(
         return missed._replace(started=job.step) if missed else None
     if job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
         return LateUnit(tie, "late", job.done, job.step.proof)
-    if victim.at - job.done <= READY_S and steps[-1].action != "failed":
+    if victim.at - job.done <= UNIT_READY_S and steps[-1].action != "failed":
         return _find_late_readiness(victim, log, tie, job.step)
     return None
 
@@ -139,7 +139,7 @@ def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitC
     if WAITER.search(tie.unit.step.unit):
         return None
     said_before = {_strip_numbers(text.text) for text in _list_messages(victim, tie, log.boot.began, victim.at)}
-    later = _list_messages(victim, tie, victim.at, min(started.ts + READY_S, log.until))
+    later = _list_messages(victim, tie, victim.at, min(started.ts + UNIT_READY_S, log.until))
     news = [text for text in later if _strip_numbers(text.text) not in said_before]
     ready = next((text for text in news if text in tie.texts), None) or next(iter(news), None)
     return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, started) if ready else None
