@@ -35,7 +35,7 @@ SYSTEM_WORDS = {
 TAKEN = compile_lazily(r"/dev/(sd[a-z]+)\d* (?:is )?already mounted or .* busy")
 REPAIR = compile_lazily(r"iscsi|multipath|scsi.*scan|scan.*scsi|\b[pv][vg]scan\b")
 MAX_HOLDERS = 3
-FULL_S = 600.0  # before a failure, in which a full file system is sought
+FULL_DISK_S = 600.0  # before a failure, in which a full file system is sought
 UNEXPLAINED = "storage-absent"  # the entry for a layer that is missing for no known reason
 
 
@@ -95,7 +95,7 @@ class StorageFailure:
 
     def _list_full(self, stacks: list[Stack]) -> Iterator[Obstacle]:
         """Yield the file system that was full; that counts twice if what failed met it too."""
-        writes = list_failed_writes(self.store, self.node, stacks, self.began - FULL_S, self.ended)
+        writes = list_failed_writes(self.store, self.node, stacks, self.began - FULL_DISK_S, self.ended)
         for stack, path, first in writes[:1]:
             is_met = any(full == stack and line.message in self.said for full, _, line in writes)
             values = {"storage": stack.title, "path": path, "program": first.program or "a program"}

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import REBOOT_S, SAME_LOSS_S
+from pcmklog.common.windows import PEER_DISCOVERY_S, REBOOT_S, SAME_LOSS_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
@@ -31,7 +31,6 @@ from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
-JOIN_S = 20.0  # from a boot to the new membership
 SERVICE_TO_PACEMAKER_STOP_S = 60.0  # from the stop of a service to that of Pacemaker
 FAILED_PACEMAKER = ("broken pacemaker", "no pacemaker", "stopped")
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
@@ -169,7 +168,7 @@ def _has_just_booted(store: Store, state: NodeState) -> bool:
     """Return whether the logs end before the new Corosync of a fenced node can have found its peers."""
     is_up = state.state in ("separated", "booted")
     booted = state.absence.booted if state.absence and state.absence.fenced and is_up else None
-    return booted is not None and not find_coverage(store).covers(booted, JOIN_S)
+    return booted is not None and not find_coverage(store).covers(booted, PEER_DISCOVERY_S)
 
 
 def _has_left_in(state: NodeState, incident: Incident) -> bool:

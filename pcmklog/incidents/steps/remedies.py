@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from math import inf, nextafter
 from typing import TYPE_CHECKING
 
+from pcmklog.common.windows import RECENT_CHANGE_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, get_step
 from pcmklog.incidents.causes.log_limits import SYSTEM_LOG
 from pcmklog.incidents.causes.result import Diagnosis
@@ -48,7 +49,6 @@ CLEANUP, CLEANUP_OF_NODE = "@goal failure-cleared", "@goal failure-cleared form=
 FENCED = "Before the next stop or move,"
 RESTORES_PATH = "[loses-data: missing-path]"
 COROSYNC_FILES = "/etc/corosync/"
-MOVE_S = 600.0  # from a move to the operation that fails
 LOOKS_AT_MOUNT = frozenset(("list-mount-users", "list-loop-devices", "list-mount-tree"))
 """The commands that show something only on the node on which a file system is mounted."""
 SHOW_FREE_SPACE = "show-free-space"
@@ -185,7 +185,7 @@ def _find_leftover(store: Store, failure: Finding) -> Location | None:
 
     for left in (one for one in list_leftovers(cib) if strip_instance(failure.resources[0]) in cib.units(one.resource)):
         change = find_origin(store, [left.id], failure.at)
-        if change and change.ts >= failure.at - MOVE_S:
+        if change and change.ts >= failure.at - RECENT_CHANGE_S:
             return left
     return None
 

@@ -35,7 +35,7 @@ from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event, s
 from pcmklog.report.notes.withdrawal import restates_any, restates_elsewhere
 from pcmklog.report.parts.timeline_rows import KeyedEvent, select_shown_rows
 
-SMALL_OUTAGE_S = 60.0
+SMALL_OUTAGE_S = 60.0  # up to which an outage is small in comparison with the other incidents
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
 NO_DETAILS = "This report does not give the details of the cause."
 

@@ -20,7 +20,7 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 
 from collections.abc import Iterator
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import EPISODE_GAP_S, ROUNDING_S
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -32,7 +32,6 @@ from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-EPISODE = 120.0  # seconds between attempts of one story
 START_REFUSAL_S = 5.0  # from systemd's "Starting" to the refusal
 KINDS = (
     "pacemakerd.duplicate",
@@ -86,7 +85,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             same.append(event)
     said = _attempts(store, [event for group in groups for event in group])
     yield from (_finding(store, group, said) for group in groups)
-    for node, both in split_episodes(store, _list_remote_hints(store), EPISODE):
+    for node, both in split_episodes(store, _list_remote_hints(store), EPISODE_GAP_S):
         yield Finding(
             node,
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",
@@ -114,7 +113,7 @@ def _refusal(event: Event) -> bool:
 
 
 def _one_story(before: DatedEvent, event: DatedEvent) -> bool:
-    return before.node == event.node and before.daemon == event.daemon and event.ts - before.ts < EPISODE
+    return before.node == event.node and before.daemon == event.daemon and event.ts - before.ts < EPISODE_GAP_S
 
 
 def _attempts(store: Store, refused: list[DatedEvent]) -> dict[int, list[int]]:
@@ -175,7 +174,7 @@ def _find_start_by_hand(store: Store, node: str, refused: float) -> DatedEvent |
     if previous and previous.kind in ("unit.starting", "unit.started"):  # the unit itself ran the first Corosync
         return None
     # Within one second, the IDs give the order of the events.
-    since = (previous.ts, previous.id) if previous else (attempt.ts - EPISODE, 0)
+    since = (previous.ts, previous.id) if previous else (attempt.ts - EPISODE_GAP_S, 0)
     starts = store.dated_events("corosync.started", node=node)
     manual = [start for start in starts if since < (start.ts, start.id) and start.ts < attempt.ts - ROUNDING_S]
     return manual[-1] if manual else None

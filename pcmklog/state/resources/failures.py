@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from pcmklog.common.times import measure_gap, require_time, unknown_first, unknown_last
-from pcmklog.common.windows import EPISODE_GAP_S, MAX_ZONE_DIFFERENCE_S, SLOW_OPERATION_S, ZONE_STEP_S
+from pcmklog.common.windows import EPISODE_GAP_S, MAX_ZONE_DIFFERENCE_S, SAME_RESULT_S, SLOW_OPERATION_S, ZONE_STEP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, group_rows
@@ -28,8 +28,7 @@ from pcmklog.state.resources.reasons import (
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, day
 
-SAME_FAILURE_S = 3.0  # seconds in which controller, transition and scheduler report one failure
-PROXMOX_ROUND_S = 15.0  # ... and the manager of Proxmox HA, which looks every ten seconds
+PROXMOX_ROUND_S = 15.0  # in which the manager of Proxmox HA reports a failure; it checks every ten seconds
 REMOTE_LOSS_S = 15.0  # seconds in which the interrupted operations of a lost remote node are counted
 MAX_EXPLAINED_OF_SERIES = 5
 MAX_REPORT_DELAY_S = 120.0  # from the time that is named to the line, where that is to prove another zone
@@ -62,7 +61,7 @@ DECLARED = "asyncmon"
 """The operation that the controller makes up where `crm_resource --fail` tells it that a resource has failed."""
 OF_TIMEOUTS = ("Resource agent did not", "Investigate reason for timeout")  # exit reasons that the executor makes up
 SIMULATED = "Simulated failure"  # its exit reason
-SAME_COMPLAINT_S = 60.0  # seconds
+SAME_COMPLAINT_S = 60.0  # within which the same complaint of an agent is about the same failure
 FAILED_IN_STATUS = (
     "select name from snapshot_fact where subject = 'operation' or subject = 'resource' and state = 'failed'"
 )
@@ -204,8 +203,8 @@ def _find_node(
 
 
 def _find_near(groups: _Groups, row: ResourceOperation) -> _Group | None:
-    late = PROXMOX_ROUND_S if row.daemon == "pve-ha-crm" else SAME_FAILURE_S
-    return groups.first(None, None) if row.ts is None else groups.first(row.ts - late, row.ts + SAME_FAILURE_S)
+    late = PROXMOX_ROUND_S if row.daemon == "pve-ha-crm" else SAME_RESULT_S
+    return groups.first(None, None) if row.ts is None else groups.first(row.ts - late, row.ts + SAME_RESULT_S)
 
 
 def _find_repeated(groups: _Groups, row: ResourceOperation, began: float | None) -> _Group | None:
@@ -213,8 +212,8 @@ def _find_repeated(groups: _Groups, row: ResourceOperation, began: float | None)
     if _get_rank(row) < 2 or row.ts is None:
         return _find_near(groups, row)
     if began is not None:
-        return groups.first(began - SAME_FAILURE_S, began + SLOW_OPERATION_S)
-    return groups.last(row.ts + SAME_FAILURE_S)
+        return groups.first(began - SAME_RESULT_S, began + SLOW_OPERATION_S)
+    return groups.last(row.ts + SAME_RESULT_S)
 
 
 def _find_zone_shift(groups: _Groups, row: ResourceOperation, began: float) -> float:
@@ -225,10 +224,10 @@ def _find_zone_shift(groups: _Groups, row: ResourceOperation, began: float) -> f
     """
     if row.ts is None or (row.time_text or "").strip().isdigit() or _find_repeated(groups, row, began) is not None:
         return 0.0
-    latest = groups.last(row.ts + SAME_FAILURE_S)
+    latest = groups.last(row.ts + SAME_RESULT_S)
     anchors = [latest.ts] if latest is not None and latest.ts is not None and _get_rank(latest.rows[0]) < 2 else []
-    for anchor in [*anchors, *([row.ts] if began > row.ts + SAME_FAILURE_S else [])]:
-        steps, delay = divmod(anchor - began + SAME_FAILURE_S, ZONE_STEP_S)
+    for anchor in [*anchors, *([row.ts] if began > row.ts + SAME_RESULT_S else [])]:
+        steps, delay = divmod(anchor - began + SAME_RESULT_S, ZONE_STEP_S)
         if delay <= MAX_REPORT_DELAY_S and abs(steps * ZONE_STEP_S) <= MAX_ZONE_DIFFERENCE_S:
             return steps * ZONE_STEP_S
     return 0.0
@@ -366,14 +365,14 @@ def _is_before_logs(store: Store, node: str, group: _Group) -> bool:
     if _get_rank(record) != 2 or group.ts is None or record.ts is None or record.ts - group.ts < MIN_RECORD_AGE_S:
         return False
     begins = (load_event_times(store)[name].first(["controller"]) for name in (node, record.observer))
-    return group.ts < min(filter(None, begins), default=record.ts) - SAME_FAILURE_S and not _may_be_shifted(group)
+    return group.ts < min(filter(None, begins), default=record.ts) - SAME_RESULT_S and not _may_be_shifted(group)
 
 
 def _may_be_shifted(group: _Group) -> bool:
     """Return whether a record seems old by just the difference of two zones."""
     if group.ts is None or group.rows[0].ts is None:
         return False
-    age: float = group.rows[0].ts - group.ts + SAME_FAILURE_S
+    age: float = group.rows[0].ts - group.ts + SAME_RESULT_S
     return ZONE_STEP_S <= age <= MAX_ZONE_DIFFERENCE_S and age % ZONE_STEP_S <= MIN_RECORD_AGE_S
 
 

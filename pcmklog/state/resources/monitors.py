@@ -6,9 +6,9 @@ A resource may have several, for different roles or depths of the check.  The in
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.state.onset import Onset, read_timeout
-from pcmklog.state.resources.failures import SAME_FAILURE_S
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Store, once
 
@@ -64,9 +64,7 @@ class Monitors:
 
 def _find_interval(store: Store, result: ResourceOperation) -> float | None:
     """Return the interval that other lines give for a failed monitor; of several that failed at once, the shortest."""
-    beside = _index_failed_monitors(store).between(
-        [result.node], result.ts - SAME_FAILURE_S, result.ts + SAME_FAILURE_S
-    )
+    beside = _index_failed_monitors(store).between([result.node], result.ts - SAME_RESULT_S, result.ts + SAME_RESULT_S)
     return min((row.interval for row in beside if row.name == result.name), default=None)
 
 

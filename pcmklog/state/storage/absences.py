@@ -7,13 +7,14 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import LONGEST_STARTUP_S
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.packaged_units import match_unit
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.outputs import CommandOutput, read_node_outputs
 from pcmklog.state.host.peers.peer_files import compare_peer_files, read_etc_files
 from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, load_layers, map_present
-from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
+from pcmklog.state.storage.gaps import FROM_HOST, SAME_LOGIN_S
 from pcmklog.state.storage.providers import DEVICE_SETTLING_S
 from pcmklog.state.storage.stacks import Stack, split_device
 from pcmklog.store import Store
@@ -68,7 +69,7 @@ def map_manual_targets(store: Store, node: str) -> dict[str, Line]:
 def list_boot_starts(store: Store, node: str, at: float) -> list[UnitChange]:
     """Return the units that the last boot of a node tried to start before a time."""
     booted, _ = find_uptime(store, node, at)
-    changes = read_unit_changes(store, node, booted, min(booted + BOOT_S, at)) if booted > -inf else ()
+    changes = read_unit_changes(store, node, booted, min(booted + LONGEST_STARTUP_S, at)) if booted > -inf else ()
     return [change for change in changes if change.action in ("starting", "started", "finished", "failed")]
 
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.common.windows import MONITOR_DELAY_S, ROUNDING_S
+from pcmklog.common.windows import LONGEST_STARTUP_S, MONITOR_DELAY_S, ROUNDING_S
 from pcmklog.model import DatedEvent
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.resources.outside.units import map_units
@@ -18,7 +18,6 @@ from pcmklog.store import Store
 FROM_HOST = ("session", "disk", "map", "group")
 """The layers that the host provides, and not the cluster."""
 IO_ERRORS = ("kernel.io_error", "kernel.read_only", "kernel.filesystem_failed", "kernel.filesystem_withdrawn")
-BOOT_S = 900.0  # from a boot to the first starts of resources, at most
 LATE_DEVICE_S = 300.0  # from a failed start to a device that is late, and not missing
 SAME_LOGIN_S = 30.0  # from a session to the last layer on it
 
@@ -49,7 +48,7 @@ class PathLoss(NamedTuple):
 def find_late_arrival(store: Store, node: str, stack: Stack, began: float, failed: float) -> Gap | None:
     """Return what came after a boot only when a start had missed it: the lowest layer that came with the device."""
     booted, next_boot = find_uptime(store, node, began)
-    if began - booted > BOOT_S or not stack.has_disk:
+    if began - booted > LONGEST_STARTUP_S or not stack.has_disk:
         return None
     until = min(failed + LATE_DEVICE_S, next_boot - DEVICE_SETTLING_S)
     first: dict[tuple[str, str], StorageChange] = {}

@@ -3,13 +3,12 @@
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
-from pcmklog.common.windows import JOB_SEARCH_S, SAME_MOMENT_S
+from pcmklog.common.windows import JOB_SEARCH_S, SAME_MOMENT_S, SAME_RESULT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.unit_spans import pair_unit_changes
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.resources.failures import SAME_FAILURE_S
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.operations import CHANGING_TASKS
 from pcmklog.state.resources.service_outages import was_cut_off
@@ -85,7 +84,7 @@ def list_operations(store: Store, node: str, resource: str, frame: Frame) -> Ite
     failures = _index_failures(store)
     unmatched = dict.fromkeys(failures.select((resource, node), frame))
     for span, until in _index_operations(store).select((resource, node), frame):
-        near = failures.select((resource, node), Frame(span.first, span.last).widen(SAME_FAILURE_S))
+        near = failures.select((resource, node), Frame(span.first, span.last).widen(SAME_RESULT_S))
         if entry := _find_failure(span, near):
             unmatched.pop(entry, None)
             began = None if span.began is None else min(span.began, entry.ts)

@@ -11,7 +11,14 @@ from math import inf
 from operator import attrgetter
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S, DIRECT_COMMAND_S, MAX_CHANGE_AGE_S, ROUNDING_S
+from pcmklog.common.windows import (
+    COMMAND_EFFECT_S,
+    DAY_S,
+    DIRECT_COMMAND_S,
+    MAX_CHANGE_AGE_S,
+    RECENT_CHANGE_S,
+    ROUNDING_S,
+)
 from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.causes.judging.reach import EXECUTED, Hit, Strength, find_hit
 from pcmklog.incidents.causes.judging.rulings import Ruling
@@ -31,7 +38,6 @@ if TYPE_CHECKING:
 MAX_SUSPECTS = 3
 LOCAL = ("/etc/", "/usr/", "/lib/", "/run/", "/var/")
 OF_STOPS = ("operation", "unit-written")  # the kinds of changes that a good start does not clear for a stop
-NEAR_S = 600.0  # a change of this age is judged even if it is older than the last success, for the reader's sake
 UNDO_COMMAND_S = 180.0  # from a failure to the command that undoes a change which a boot has already ended
 
 Refutation = Literal[
@@ -78,7 +84,7 @@ def judge_changes(
     `shows_block` says whether the bundle has the firewall rules that a change loaded, and they drop the packets.
     """
     good = harm.find_last_good()
-    since = max(harm.at - MAX_CHANGE_AGE_S, min(harm.at - NEAR_S, good.at if good else -inf))
+    since = max(harm.at - MAX_CHANGE_AGE_S, min(harm.at - RECENT_CHANGE_S, good.at if good else -inf))
     changes = (*history.undated, *history.list_between(since, harm.at + ROUNDING_S))
     acts = ([*own] for _, own in groupby(changes, attrgetter("activity")))
     cuts: Mapping[Change, Cut] = {}

@@ -8,12 +8,12 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, DAY_S, RECENT_CHANGE_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, fill_phrase, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import cite_activity, cite_change
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.harms import describe_link_loss, list_harms
-from pcmklog.incidents.causes.judging.judge import NEAR_S, Verdict, judge_changes
+from pcmklog.incidents.causes.judging.judge import Verdict, judge_changes
 from pcmklog.incidents.causes.judging.reach import Hit
 from pcmklog.incidents.causes.judging.refutation import is_refuted
 from pcmklog.incidents.causes.questions import Case, Link, WhyFailed
@@ -84,7 +84,9 @@ def _read_history(store: Store, harm: Harm) -> ChangeHistory:
     is_of_resource = any(need.part == "resource" for need in harm.needs)
     if is_of_resource and (harm.has_spoken or harm.alive):
         history = history.add(list_job_changes(store, harm.nodes[0], harm.alive or harm.at - DAY_S, harm.at))
-    return history.add(list_logged_changes(store, history, harm.nodes, harm.alive or harm.at - NEAR_S, harm.at))
+    return history.add(
+        list_logged_changes(store, history, harm.nodes, harm.alive or harm.at - RECENT_CHANGE_S, harm.at)
+    )
 
 
 def _cite(change: Change) -> Support:
@@ -251,7 +253,7 @@ def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict], history: ChangeHist
     """Yield the acts that a reader might suspect: those on needed things, and the latest others."""
     seen = {one.change.activity for one in verdicts if one.role}
     dated = (one for one in verdicts if not one.change.activity.is_undated and one.change.kind != "ran")
-    near = (one for one in dated if one.change.ts >= harm.at - NEAR_S and one.refutation != "other node")
+    near = (one for one in dated if one.change.ts >= harm.at - RECENT_CHANGE_S and one.refutation != "other node")
     for one in sorted(near, key=lambda one: one.hit is None)[:MAX_RULED_OUT]:
         if one.refutation and one.change.activity not in seen:
             seen.add(one.change.activity)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from math import ceil, inf
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import PEER_DISCOVERY_S
 from pcmklog.incidents.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.causes.citations import is_logged_command, quote_act
 from pcmklog.incidents.causes.configuration import locate_configuration
@@ -20,7 +21,6 @@ from pcmklog.incidents.causes.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.causes.undo.missing import find_missing_name, offer_supply, refers_to
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
-from pcmklog.incidents.impact.end_states import JOIN_S
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.cib.values import parse_duration_ms
@@ -160,7 +160,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"act": quote_act(act), "user": harm.name}
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
-    is_over = case.incident.recovery.fact.is_yes or not find_coverage(case.store).covers(ended, JOIN_S)
+    is_over = case.incident.recovery.fact.is_yes or not find_coverage(case.store).covers(ended, PEER_DISCOVERY_S)
     if ended < inf and is_over and harm.name == "Corosync":
         traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "to reach its peers"
         entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"

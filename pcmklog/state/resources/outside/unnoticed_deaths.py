@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Operation, Resource
 
 SERVICE_RESTART_S = 30.0  # a shorter break is a restart, by an administrator or by systemd
-LONG_INTERVAL_S = 120.0
+LONG_INTERVAL_S = 120.0  # a monitor with such an interval is the reason why a failure went unnoticed
 ENDS = ("unit.failed", "unit.deactivated", "unit.stopped")
 STARTS = ("unit.started", "unit.mounted")
 # The steps of each resource's unit, of its instances (`postgresql@15-main`), or of its mount.  An OCF agent starts its
