@@ -4,9 +4,9 @@ import re
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from textwrap import fill
 
 from pcmklog.cli.terminal import get_terminal_width, write_stdout
+from pcmklog.common.text_fit import wrap
 from pcmklog.model import PcmklogError
 from pcmklog.query.sql import SqlSession, format_result
 
@@ -82,10 +82,8 @@ def _help(known: SqlSession, name: str) -> str:
     if told is None:
         return f"There is no view {name}; `help` lists them.\n"
     room, width = max(map(len, told)) + 2, get_terminal_width(100)
-    return "".join(
-        fill(f"{each:{room}}{text}", max(width, room + 20), subsequent_indent=" " * room) + "\n"
-        for each, text in told.items()
-    )
+    paragraphs = (wrap(name.ljust(room) + text, max(width, room + 20), rest=" " * room) for name, text in told.items())
+    return "".join(f"{line}\n" for lines in paragraphs for line in lines)
 
 
 def _complete(known: SqlSession) -> None:

@@ -1,9 +1,21 @@
-"""Fit plain text into a limited space: shorten, measure and pad it.
+"""Fit plain text into a limited space: wrap, shorten, measure and pad it.
 
 Widths are counted in the cells of a terminal, which rich measures.  ASCII text does not need rich, which matters
 because a table has up to millions of texts, and because many commands import this module.
 Styled text is wrapped in `report/text/lines.py`, and the labels of charts in `report/chart/layout/measure.py`.
 """
+
+import textwrap
+
+
+def wrap(text: str, width: int, first: str = "", rest: str = "") -> list[str]:
+    """Break text into lines, of which the first begins with `first` and the others with `rest`.
+
+    Lines end only at spaces, so that a name such as `pcmk-1` or a long path can be copied and searched for.
+    """
+    return textwrap.wrap(
+        text, width, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
+    )
 
 
 def shorten(text: str, limit: int) -> str:

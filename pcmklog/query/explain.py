@@ -1,7 +1,6 @@
 """Answer `pcmklog explain`: what a log line, an option, an agent or a service means, and where that is known from."""
 
 import shutil
-import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from importlib.resources import files
 from pathlib import Path
@@ -9,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle import open_bundle
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import wrap
 from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.incidents.catalogue.meaning_steps import fill_cause
 from pcmklog.incidents.causes.configuration import list_service_logs
@@ -275,7 +275,7 @@ def _format_rows(rows: Rows) -> str:
         elif label in UNWRAPPED:
             parts = [text]
         else:
-            parts = textwrap.wrap(text, WIDTH - LABEL_WIDTH, break_long_words=False, break_on_hyphens=False)
+            parts = wrap(text, WIDTH - LABEL_WIDTH)
         lines += (f"  {'' if at else label:{LABEL_WIDTH - 2}}{part}\n" for at, part in enumerate(parts))
     return "".join(lines)
 
@@ -294,11 +294,7 @@ def _join_texts(lesson: Lesson) -> str:
 def _format_lesson(lesson: Lesson) -> str:
     scope = "; ".join(map(_describe_need, lesson.needs)) or "all versions and stacks"
     paragraphs = (("- ", _join_texts(lesson)), ("  ", f"Applies to: {scope}"), ("  ", f"Source: {lesson.source}"))
-    return "".join(
-        textwrap.fill(text, RULE_PAGE_WIDTH, initial_indent=indent, subsequent_indent="  ", break_on_hyphens=False)
-        + "\n"
-        for indent, text in paragraphs
-    )
+    return "".join(f"{line}\n" for indent, text in paragraphs for line in wrap(text, RULE_PAGE_WIDTH, indent, "  "))
 
 
 def _describe_need(need: Need) -> str:

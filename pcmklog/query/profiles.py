@@ -2,9 +2,9 @@
 
 import json
 from collections.abc import Sequence
-from textwrap import wrap
 from typing import Any
 
+from pcmklog.common.text_fit import wrap
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.whois import Profile, ProfileEntry
 from pcmklog.report.wording import escape_json_controls, flatten_text
@@ -37,21 +37,18 @@ def _text(profile: Profile, width: int) -> str:
         for part in value.splitlines() if name in ("Next", "In general") else [value]:
             is_command = COMMAND.fullmatch(part.strip())
             text = flatten_text(part)
-            lines += [f"{head}   {text.strip('`')}"] if is_command else _wrapped(head, text, width)
+            lines += [f"{head}   {text.strip('`')}"] if is_command else wrap(text, width, head, " " * len(head))
             head = " " * len(head)
     for head, moments in profile.chapters.items():
         lines += ["", head]
         for moment in moments[:MOST]:
-            lines += _wrapped(f"  {_stamp(moment, profile.zone)}  ", flatten_text(moment.text), width)
+            stamp = f"  {_stamp(moment, profile.zone)}  "
+            lines += wrap(flatten_text(moment.text), width, stamp, " " * len(stamp))
         lines += [f"  ... and {len(moments) - MOST:,} more: --format json has all"] if len(moments) > MOST else []
     for head, line in (("First line about it", profile.first), ("Last line about it", profile.last)):
         if line:
             lines += ["", f"{head}, {flatten_text(line.file)}:{line.line}", f"  {flatten_text(line.text)}"]
     return "\n".join(lines) + "\n"
-
-
-def _wrapped(head: str, text: str, width: int) -> list[str]:
-    return wrap(text, width, initial_indent=head, subsequent_indent=" " * len(head), break_on_hyphens=False)
 
 
 def _stamp(moment: ProfileEntry, zone: Zone) -> str:

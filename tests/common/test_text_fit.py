@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
+from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width, wrap
 from pcmklog.report.blocks.model import plain
 from pcmklog.report.text.lines import paint_line, style_text, wrap_line
 
@@ -42,3 +42,11 @@ def test_text_is_wrapped_as_it_is(text, lines, colour):
 
 def test_wide_text_is_cut_and_padded_to_its_column():
     assert (measure_width("节点1"), shorten_to_width("节点1", 4), pad_to_width("节点1", 7)) == (5, "节 …", "节点1  ")
+
+
+def test_plain_text_is_wrapped_only_at_spaces():
+    assert wrap("on node pcmk-1 in /var/lib/pacemaker", 15, "- ", "  ") == [
+        "- on node",
+        "  pcmk-1 in",
+        "  /var/lib/pacemaker",
+    ]

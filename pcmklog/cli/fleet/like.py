@@ -3,7 +3,6 @@
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from importlib.resources import files
-from textwrap import wrap
 from typing import Any, NamedTuple
 
 from duckdb import DuckDBPyConnection
@@ -11,6 +10,7 @@ from duckdb import DuckDBPyConnection
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.cited_lines import SimilarLines
 from pcmklog.cli.fleet.rows import Tables
+from pcmklog.common.text_fit import wrap
 from pcmklog.report.blocks.code_blocks import join_texts, split_code
 from pcmklog.report.notes.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.wording import escape_controls, flatten_text
@@ -113,7 +113,7 @@ def format_similar_incidents(
     listed = [one for one in found if round(one.likeness, 2) >= min_likeness]
     for number, one in enumerate(listed, 1):
         whose = " · ".join(part for part in (one.bundle, one.customer, one.cluster, one.releases) if part)
-        lines += wrap(f"{number}. {one.likeness:.0%} alike: {whose}", width, subsequent_indent="   ")
+        lines += wrap(f"{number}. {one.likeness:.0%} alike: {whose}", width, rest="   ")
         for label, said in (
             ("", one.title),
             ("In common: ", ", ".join(one.common[:SAID])),
@@ -123,7 +123,7 @@ def format_similar_incidents(
             ("File: ", one.path),
         ):
             if said:
-                lines += wrap(label + said, width, initial_indent="   ", subsequent_indent="     ")
+                lines += wrap(label + said, width, first="   ", rest="     ")
         if one.notes:
             lines += format_conclusions(one.notes, one.incident, width)
         if one.similar_lines:
@@ -144,15 +144,12 @@ def format_conclusions(notes: CaseNotes, incident: str, width: int) -> Iterator[
     for conclusion in shown:
         about = "" if conclusion["incident"] else f", on {flatten_text(conclusion['heading']) or 'the whole case'}"
         heading = f"From {source}{about} (reasoning and commands not checked):"
-        yield from wrap(heading, width, initial_indent="   ", subsequent_indent="     ")
+        yield from wrap(heading, width, first="   ", rest="     ")
         for line, is_code in _list_lines(conclusion):
             if is_code or "`" in line:  # a command stays whole, so that it can be copied
                 yield f"   | {escape_controls(line)}"
             else:
-                yield from wrap(
-                    flatten_text(line), width, initial_indent="   | ", subsequent_indent="   |   ",
-                    break_long_words=False, break_on_hyphens=False,
-                )  # fmt: skip
+                yield from wrap(flatten_text(line), width, first="   | ", rest="   |   ")
     if not shown:
         yield "   Its notes are about other incidents."
 

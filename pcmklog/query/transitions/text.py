@@ -3,10 +3,9 @@
 import json
 from collections.abc import Sequence
 from math import ceil, floor
-from textwrap import wrap
 from typing import Any
 
-from pcmklog.common.text_fit import shorten_to_width
+from pcmklog.common.text_fit import shorten_to_width, wrap
 from pcmklog.query.timeline.time_parser import format_exact_time
 from pcmklog.query.transitions.differences import is_resource_or_node
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
@@ -47,7 +46,7 @@ def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
         lines += [f"{_stamp(plan.ts, plan.zone)}  transition {plan.name} of {plan.node}"]
         lines += [f"    {flatten_text(step.text)}" for step in plan.actions]
         why = "; ".join(dict.fromkeys(flatten_text(step.text) for step in plan.why)) or "not in these logs"
-        lines += [*wrap(f"because: {why}", width, initial_indent="      ", subsequent_indent="      "), ""]
+        lines += [*wrap(f"because: {why}", width, first="      ", rest="      "), ""]
     more = f"`pcmklog transition {flatten_text(bundle)} N` has all of one."
     return (
         "\n".join([*lines, f"{format_count(len(plans), 'transition')}, times in {plans[0].zone.name}.  {more}"]) + "\n"
@@ -78,7 +77,7 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
         lines += ["", head]
         for step in steps[:MOST]:
             begin = f"  {_stamp(step.ts, plan.zone).partition(' ')[2] if step.ts else '':12}  "
-            lines += wrap(flatten_text(step.text), width, initial_indent=begin, subsequent_indent=" " * 16)
+            lines += wrap(flatten_text(step.text), width, first=begin, rest=" " * 16)
         lines += [f"  ... and {len(steps) - MOST:,} more: --format json has all"] if len(steps) > MOST else []
         lines += [] if steps else [f"  {otherwise}"]
     if plan.scores:
@@ -87,7 +86,7 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
             mine = [f"{score.node} {score.score}" for score in plan.scores if score.resource == resource]
             lines.append(f"  {flatten_text(resource)}: {flatten_text(', '.join(mine))}")
     lines += ["", f"Input: {flatten_text(plan.input)}"] if plan.input else []
-    lines += wrap(flatten_text(plan.note), width, break_long_words=False, break_on_hyphens=False)
+    lines += wrap(flatten_text(plan.note), width)
     since, until = format_exact_time(floor(plan.ts), plan.zone), format_exact_time(ceil(plan.until), plan.zone)
     command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
     lines += ["", "Its log:", *wrap_shell_command(flatten_text(command), width)]
