@@ -29,8 +29,8 @@ from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import OLD_PROPERTY_NAMES
 from pcmklog.state.placement.explain import explain
-from pcmklog.state.reactions.actions import make_reaction
 from pcmklog.state.reactions.model import Decision, Reaction
+from pcmklog.state.reactions.observed import make_reaction
 from pcmklog.state.reactions.plans import PlanJudge
 from pcmklog.state.resources.transitions import parse_move
 

@@ -1,6 +1,7 @@
 """The circumstances at the end of a bundle under which a usual recovery can do harm.  The list is closed."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -11,7 +12,6 @@ from pcmklog.state.config.config_files import is_address
 from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
-from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_fencings
 from pcmklog.state.membership.isolation import MIN_ISOLATION_S
 from pcmklog.state.membership.majority import find_sides, list_majority_facts
@@ -45,6 +45,9 @@ CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
 ACCOUNTED_FOR = ("member", "no pacemaker", "broken pacemaker", "stopped", "booted")
 PAIR = 2
 MAX_SEPARATE_UNFENCED = 5  # more nodes are one hazard, because each step of advice can repeat every warning
+
+MIN_REQUESTS = 3
+MAX_UPTIME_S = 300.0  # a node that stays up for longer can be repaired between two resets
 
 
 class Hazard(NamedTuple):
@@ -369,3 +372,17 @@ def _list_unsaved(store: Store) -> Iterator[Hazard]:
     members = [node for node, state in map_last_states(store).items() if state in ("member", "separated")]
     if members and list_unsaved_nodes(store).issuperset(members):
         yield Hazard("cib-in-memory", (*members,))
+
+
+def is_in_loop(node: str, fencings: Iterable[FencingRow]) -> bool:
+    """Return whether the latest request to fence a node continues a loop.  A failed request ends the loop."""
+    latest = [fencing for fencing in fencings if fencing.target == node][-MIN_REQUESTS:]
+    if len(latest) < MIN_REQUESTS or latest[-1].outcome == "failed":
+        return False
+    return all(_follows_return(earlier, later) for earlier, later in pairwise(latest))
+
+
+def _follows_return(earlier: FencingRow, later: FencingRow) -> bool:
+    if earlier.outcome != "succeeded" or earlier.returned is None or later.wanted is None:
+        return False
+    return 0 <= later.wanted - earlier.returned <= MAX_UPTIME_S

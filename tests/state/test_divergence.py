@@ -7,10 +7,9 @@ import pytest
 from pcmklog.model import Line
 from pcmklog.state.divergence.bound_stops import list_bound_stops
 from pcmklog.state.divergence.exits import DaemonExit
-from pcmklog.state.divergence.facts import describe_edit
 from pcmklog.state.divergence.jobs import trace_refusal
 from pcmklog.state.divergence.missed_starts import list_missed_starts
-from pcmklog.state.divergence.readings import get_table, load_readings, read_troubles
+from pcmklog.state.divergence.readings import describe_edit, get_table, load_readings, read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.sequences.attempts import Attempt, select_attempt

@@ -1,4 +1,4 @@
--- The lines of the host and the applications by shape.  Made by `state/host/logs/shape_table.py` from `placed_shape`
+-- The lines of the host and the applications by shape.  Made by `state/host/logs/shapes.py` from `placed_shape`
 -- when the first question is asked, and not saved.
 
 -- lines of one shape in one file, see raw_shape.  What another system log of the node has of the same shape and time

@@ -58,7 +58,7 @@ def _list_waits(store: Store, cib: Cib | None, subject: Subject) -> Iterator[Obs
     is_unit = cib and name in cib.resources and cib.resources[name].agent.startswith(("systemd:", "service:"))
     if not is_unit or subject.since != subject.began or not any(NOT_ACTIVE.search(row.reason) for row in results):
         return
-    from pcmklog.state.host.boots.waiting_units import list_awaited_units  # noqa: PLC0415 - seldom needed
+    from pcmklog.state.host.boots.starting_units import list_awaited_units  # noqa: PLC0415 - seldom needed
 
     unit = next(iter(map_units(store).get(name, ())), "")
     skipped = (event.text for event in store.events("unit.condition_failed", node=finding.node))

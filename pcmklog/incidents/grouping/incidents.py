@@ -42,11 +42,10 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.resources.blocked import list_barred
-from pcmklog.state.resources.dependent_stops import map_colocation_stops
+from pcmklog.state.resources.dependent_stops import map_colocation_stops, map_timeout_outages
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
-from pcmklog.state.resources.timeout_outages import map_timeout_outages
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.fencing.requests import list_spared_nodes, read_fencings
 from pcmklog.state.placement.history import find_input, load_latest_cib, load_placement
-from pcmklog.state.resources.outside.strays import list_strays
+from pcmklog.state.resources.outside.second_copies import list_strays
 from pcmklog.store import Row, Store, once
 from pcmklog.words import capitalize_clause, listing
 

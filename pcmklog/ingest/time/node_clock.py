@@ -67,7 +67,7 @@ class NodeClock:
     they have events near an hour that clocks showed twice.
 
     The clock of one log may also have the `order` of its dates and the offsets of the zones that it names, with notes
-    on what was assumed for them (`state/host/logs/readings.py`).
+    on what was assumed for them (`state/host/logs/service_logs.py`).
     """
 
     zone: tzinfo | None = UTC

@@ -16,8 +16,7 @@ from pcmklog.report.narrative.clauses.planned_work import describe_misstep, desc
 from pcmklog.report.narrative.lengths import spell_duration, spell_total
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
-from pcmklog.state.membership.missing_members import list_members_without_logs
-from pcmklog.state.nodes.unobserved import list_unobserved_periods
+from pcmklog.state.membership.missing_members import list_members_without_logs, list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import MAINTENANCES, STEP_REACTION_S, Work, WorkStep
 from pcmklog.state.resources.service_outages import merge_outages

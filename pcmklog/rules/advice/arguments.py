@@ -20,7 +20,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.fencing.sbd_disks import list_sbd_disks
+from pcmklog.state.fencing.devices import list_sbd_disks
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts

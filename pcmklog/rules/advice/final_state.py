@@ -12,8 +12,7 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.devices import lacks_fence_device
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
 from pcmklog.state.membership.links import DeadLink, list_fallen_links
-from pcmklog.state.nodes.last_runs import list_connected_nodes, list_unused_nodes
-from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
+from pcmklog.state.nodes.last_runs import list_connected_nodes, list_fenced_nodes, list_unused_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.nodes.roster import (
@@ -30,7 +29,7 @@ from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.procedures.unloaded_settings import map_unloaded_settings
 from pcmklog.state.resources.outside.manual_work import ManualWork, map_manual_work
-from pcmklog.state.resources.outside.strays import Stray, list_strays
+from pcmklog.state.resources.outside.second_copies import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
 from pcmklog.state.sequences.daemon_run import MCP

@@ -12,7 +12,7 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.fencing.sbd_disks import list_sbd_disks
+from pcmklog.state.fencing.devices import list_sbd_disks
 from pcmklog.state.placement.history import Input
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results

@@ -2,8 +2,15 @@
 
 from pcmklog.rules.checks.setup import Setup, Trap, Traps
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, judge_releases, shorten_release
-from pcmklog.state.releases.installed import PRODUCTS, Mismatch, NodeRelease, find_unfinished_upgrades, list_releases
-from pcmklog.state.releases.restarts import PendingRestart, list_pending_restarts
+from pcmklog.state.releases.installed import (
+    PRODUCTS,
+    Mismatch,
+    NodeRelease,
+    PendingRestart,
+    find_unfinished_upgrades,
+    list_pending_restarts,
+    list_releases,
+)
 from pcmklog.words import listing
 
 CODES = {"pacemaker": "VER305", "corosync": "VER307"}  # the rules that compare the releases

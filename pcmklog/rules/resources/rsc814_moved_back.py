@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.failbacks import find_long_failbacks
+from pcmklog.state.resources.outage_reasons import find_long_failbacks
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

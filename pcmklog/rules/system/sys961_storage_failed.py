@@ -75,7 +75,7 @@ def _list_spared(store: Store, found: Finding, lost: Sequence[Event]) -> tuple[s
     is_named = any(event.daemon == "multipathd" and "map" in event.fields for event in lost)
     if not (found.node and found.at and is_named):
         return ()
-    from pcmklog.state.storage.spared import list_spared_resources  # noqa: PLC0415 - only with multipath
+    from pcmklog.state.storage.stacks import list_spared_resources  # noqa: PLC0415 - only with multipath
 
     return tuple(list_spared_resources(store, found.node, found.at, lost))
 

@@ -39,7 +39,7 @@ from pcmklog.state.host.network.firewalls import (
 from pcmklog.state.host.network.listeners import OtherListener, find_last_write, find_other_listener
 from pcmklog.state.host.peers.own_values import find_own_values
 from pcmklog.state.host.peers.peer_files import compare_peer_files
-from pcmklog.state.host.peers.peer_lines import word_peer_line
+from pcmklog.state.host.peers.quoted_lines import word_peer_line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_outages, list_runs
 from pcmklog.store import Store

@@ -31,8 +31,7 @@ from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import describe_lines_period
 from pcmklog.state.disruptions import split_episodes
-from pcmklog.state.releases.gates import list_kinds, select_gates
-from pcmklog.state.releases.refusals import RefusedChange, find_refused_change
+from pcmklog.state.releases.gates import RefusedChange, find_refused_change, list_kinds, select_gates
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

@@ -31,8 +31,7 @@ from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.nodes.upgrades import UpgradeRestart, find_upgrade_restarts
 from pcmklog.state.releases.compatibility import Product, judge_releases
-from pcmklog.state.releases.installed import PRODUCTS
-from pcmklog.state.releases.restarts import list_pending_restarts
+from pcmklog.state.releases.installed import PRODUCTS, list_pending_restarts
 from pcmklog.state.sequences.model import version_key
 from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Query, Row, Store

@@ -1,4 +1,4 @@
-"""Decide whether a bundle proves that its cluster has nothing to fence with."""
+"""What a cluster can fence with: the disks of sbd, and whether the bundle proves that there is no device at all."""
 
 from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
@@ -44,3 +44,9 @@ def _may_cman_fence(store: Store) -> bool:
     settings = [row for row in files if row.path.startswith("cluster.")]
     agents = {row.value for row in settings if ".fencedevice" in row.path and row.path.endswith(".agent")}
     return not settings or bool(agents - {REDIRECTION})
+
+
+def list_sbd_disks(store: Store, node: str | None = None) -> list[str]:
+    """Return the disks in SBD_DEVICE of a node; without a node, the longest list that any has."""
+    rows = store.settings("pacemaker.env", "SBD_DEVICE", node)
+    return max(([part.strip() for part in row.value.split(";") if part.strip()] for row in rows), key=len, default=[])

@@ -1,6 +1,11 @@
-"""The members of which the bundle has no logs, and the names that only appear to be such members."""
+"""The members of which the bundle has no logs, and the periods in which only they can have run the cluster."""
 
+from math import inf
+
+from pcmklog.database.rows import coalesce
 from pcmklog.state.host.network.bound_addresses import list_own_names
+from pcmklog.state.sequences.coverage import Span
+from pcmklog.state.sequences.daemon_run import MESSAGING, NO_START, read_runs
 from pcmklog.store import Query, Store, once
 
 WITHOUT_LOGS = Query(
@@ -20,6 +25,8 @@ order by name
 """,
 )
 
+MIN_UNOBSERVED_S = 60.0  # a restart of the daemons takes less
+
 
 @once
 def list_members_without_logs(store: Store) -> list[str]:
@@ -36,3 +43,21 @@ def find_node_aliases(store: Store) -> frozenset[str]:
     if not without_logs or not any(row.has_logs for row in nodes):
         return frozenset()
     return frozenset(without_logs - {*list_members_without_logs(store)})
+
+
+@once
+def list_unobserved_periods(store: Store) -> list[Span]:
+    """Return when Corosync was not running on any node with logs, until it was started again on one.
+
+    The list is empty if the bundle has the logs of all members, because then nothing happened unobserved.
+    """
+    if not list_members_without_logs(store):
+        return []
+    runs = [run for run in read_runs(store) if run.role == MESSAGING and run.how not in NO_START]
+    periods = []
+    observed_until = None
+    for began, ended in sorted((coalesce(run.began, -inf), coalesce(run.ended, inf)) for run in runs):
+        if observed_until is not None and began - observed_until >= MIN_UNOBSERVED_S:
+            periods.append((observed_until, began))
+        observed_until = ended if observed_until is None else max(observed_until, ended)
+    return periods

@@ -1,9 +1,11 @@
-"""What the last run of the cluster software on a node rules out for its next start."""
+"""What the last run of the cluster software on each node rules out at the end of the logs."""
 
 from math import inf
 
 from pcmklog.state.fencing.startup import has_met
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.resources.failures import find_failures
@@ -36,3 +38,22 @@ def list_unused_nodes(store: Store) -> set[str]:
         used.update(node for resource in placement.resources.values() for node in resource.running_on)
     controllers = {node: find_last_run(store, node, "controller", inf) for node in map_last_states(store)}
     return {node for node, run in controllers.items() if run and run.began is not None} - used
+
+
+def list_fenced_nodes(store: Store) -> set[str]:
+    """Return the nodes that were fenced successfully during their last absence."""
+    states = find_node_states(store).values()
+    return {state.node for state in states if state.absence and state.absence.fenced is not None}
+
+
+def list_waiting_nodes(store: Store) -> set[str]:
+    """Return the separated nodes that have not had quorum since a logged start of their Corosync."""
+    waiting = set()
+    for node, state in map_last_states(store).items():
+        run = find_last_run(store, node, MESSAGING, inf) if state == "separated" else None
+        if run is None or run.began is None:
+            continue
+        intervals = select_intervals(group_intervals(store, "quorum")[node], run.began, inf)
+        if {interval.value for interval in intervals if interval.since >= run.began} == {"no"}:
+            waiting.add(node)
+    return waiting

@@ -117,7 +117,7 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
 
 def _narrow_panics(store: Store, losses: Sequence[NodeLoss]) -> Iterator[NodeLoss]:
     """Yield the losses of one node; where its kernel panicked, nothing ran on until the fencing."""
-    from pcmklog.state.nodes.ends.panics import date_panics  # noqa: PLC0415 - only where a kernel panicked
+    from pcmklog.state.nodes.ends.consoles import date_panics  # noqa: PLC0415 - only where a kernel panicked
 
     panics = [*date_panics(store, losses[0].node, [*filter(None, map(_assume_panic, losses))])]
     for loss in losses:

@@ -1,4 +1,4 @@
-"""List the waits, failures and fencings of a time range as reactions; `reactions.toml` names them under `on`."""
+"""List the waits, failures, fencings and planned actions as reactions; `reactions.toml` names them under `on`."""
 
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
@@ -14,8 +14,9 @@ from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.reactions.model import Reaction
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
+from pcmklog.state.resources.side_effects import is_implied
 from pcmklog.state.resources.tables import date_by_request, index_services, list_outages
-from pcmklog.state.resources.transitions import Transition
+from pcmklog.state.resources.transitions import Move, Transition
 from pcmklog.store import Store, once
 
 TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's words
@@ -160,3 +161,18 @@ def list_timed_plans(timers: Sequence[Reaction], transitions: Sequence[Transitio
         plans = (each for each in transitions if each.moves and -1 <= each.ts - timer.ts <= SAME_MOMENT_S)
         if plan := next(plans, None):
             yield timer._replace(kind="rechecked", resource=strip_instance(plan.moves[0].resource))
+
+
+def make_reaction(move: Move) -> Reaction:
+    """Return a planned action.  One that goes to another node is a `move`; a restart for new parameters, `redefine`."""
+    kind = "redefine" if move.action == "restart" and not is_implied(move) else move.action
+    kind = "move" if move.source and move.target and move.source != move.target else kind
+    return Reaction(
+        kind, move.ts, move.source or "", strip_instance(move.resource), move.target or "", proof=move.event
+    )
+
+
+def list_planned(transition: Transition) -> list[Reaction]:
+    """Return the fencings and actions of a transition."""
+    fencings = (Reaction("fence", transition.ts, node, proof=transition.event) for node in sorted(transition.fences))
+    return [*fencings, *map(make_reaction, transition.moves)]

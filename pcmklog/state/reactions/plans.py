@@ -5,6 +5,7 @@ The scheduler's input and its planned actions are given.  `benchmarks/reactions.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.state.placement.explain import Placement, explain
@@ -13,7 +14,6 @@ from pcmklog.state.reactions import barriers
 from pcmklog.state.reactions.barriers import Barriers, change_option, change_policy
 from pcmklog.state.reactions.model import Constraint, Decision, Edit, Factor, OptionValue, Reaction
 from pcmklog.state.reactions.pulls import Pulls
-from pcmklog.state.reactions.replicas import lift_reaction
 from pcmklog.state.reactions.settings import CibSettings
 
 MAX_ROUNDS = 4  # in which a reason may show that another one had hidden
@@ -24,20 +24,23 @@ PERMITTING_META = ("failure-timeout", "allow-unhealthy-nodes", "requires", "migr
 """Options that can open a node which their default would close."""
 HEALTH = ("node-health-red", "node-health-yellow", "node-health-base")
 
+ADDRESS = compile_lazily(r"-ip-[\da-fA-F._]+$")
+"""The end of the name that Pacemaker gives to the address of a replica."""
+
 
 class PlanJudge:
     """Answers for the actions that the scheduler `planned` from one input, which is the file `source`."""
 
     def __init__(self, placement: Placement, planned: Sequence[Reaction], source: int | None = None) -> None:
         self.placement, self.settings = placement, CibSettings(placement.cib, source)
-        self.pulls = Pulls(placement, self.settings, [lift_reaction(placement, each) for each in planned])
+        self.pulls = Pulls(placement, self.settings, [_lift_reaction(placement, each) for each in planned])
         self._fenced = {reaction.node for reaction in planned if reaction.kind == "fence"}
         self._tried: dict[tuple[Edit, ...], Placement | None] = {(): placement}
         self._edits_left = MAX_TRIED_ELEMENTS // sum(1 for _ in placement.cib.root.walk())
 
     def decide(self, reaction: Reaction) -> Decision | None:
         """Return the decision on a planned action, or on `stay-down`; None if no setting is known to decide it."""
-        reaction = lift_reaction(self.placement, reaction)
+        reaction = _lift_reaction(self.placement, reaction)
         if reaction.kind == "fence":
             answers = self._list_for_fencing(reaction) if reaction.node in self.placement.nodes else ()
         elif reaction.resource in self.placement.resources:
@@ -224,3 +227,20 @@ class PlanJudge:
 
 def _list_edits(factors: Iterable[Factor]) -> tuple[Edit, ...]:
     return tuple(dict.fromkeys(factor.edit for factor in factors))
+
+
+def _lift_reaction(placement: Placement, reaction: Reaction) -> Reaction:
+    """Return an action on a part of a bundle as one on the bundle, between its hosts; any other as it is."""
+    cib = placement.cib
+    units = cib.units(reaction.resource) or cib.units(ADDRESS.sub("", reaction.resource))
+    bundle = cib.resources.get(units[0]) if units else None
+    if bundle is None or bundle.kind != "bundle":
+        return reaction
+    node, target = (_find_host(placement, name) for name in (reaction.node, reaction.target))
+    return reaction._replace(resource=bundle.id, node=node, target=target)
+
+
+def _find_host(placement: Placement, node: str) -> str:
+    connection = placement.cib.implicit.get(node)
+    instances = placement.status.instances.get(connection.container, ()) if connection and connection.parent else ()
+    return next((instance.node for instance in instances if instance.is_active), node)

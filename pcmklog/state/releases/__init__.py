@@ -3,6 +3,5 @@
 compatibility.py  what can run together; the facts and their sources are in compatibility.toml
 gates.py          the version gates of that table, and the refusals at them
 actions.py        the upgrade, downgrade or restore that preceded a refusal
-installed.py      the release of each node, and the nodes that lag behind
-restarts.py       the packages that are of another release than the running daemons
+installed.py      the release of each node, the nodes that lag behind, and the packages that await a restart
 """

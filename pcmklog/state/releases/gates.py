@@ -6,12 +6,22 @@ from functools import cache
 from typing import Literal, NamedTuple
 
 from pcmklog.common.table_keys import read_records
-from pcmklog.common.windows import OUTPUT_DELAY_S
+from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.state.releases.compatibility import load_table
 from pcmklog.store import Store, once
 
 Compared = Literal["feature_set", "schema", "request"]
+
+# The daemons are clients too, and so is a peer that sends its CIB; only these tools bring XML from outside.
+_results = index_by_time(r"""
+select id, node, ts, regexp_extract(text, 'origin=([^/]+)/', 1) as origin,
+  regexp_extract(text, 'origin=[^/]+/(\w+)', 1) as tool
+from event
+where text like 'Completed cib\_%' escape '\' and regexp_matches(text, 'rc=-\d+, origin=[^/]+/(cibadmin|crm_shadow)/')
+  and text not like 'Completed cib_query%'
+""")
 
 
 class Gate(NamedTuple):
@@ -104,3 +114,18 @@ def _match_events(events: Iterable[Event], gates: Sequence[Gate]) -> Iterator[Re
                 groups = {name: value for name, value in match.groupdict().items() if value}
                 yield Refusal(gate, event, {**event.fields, **groups})
                 break
+
+
+class RefusedChange(NamedTuple):
+    """The request of a tool on the node `origin`, with the line of its result."""
+
+    origin: str
+    tool: str
+    event: int
+
+
+def find_refused_change(store: Store, node: str | None, at: float | None) -> RefusedChange | None:
+    """Return the request that an error of a node's CIB manager was about, if a tool had made it."""
+    if node is None or at is None or not (rows := _results(store).between([node], at, at + ROUNDING_S)):
+        return None
+    return RefusedChange(node if rows[0].origin == "local" else rows[0].origin, rows[0].tool, rows[0].id)

@@ -1,11 +1,11 @@
-"""The release of each node, as far as the bundle states it, and the nodes that lag behind the others."""
+"""The release of each node, the nodes that lag behind the others, and the packages that await a restart."""
 
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.common.times import find_latest, is_at_or_before, measure_gap
-from pcmklog.model import DatedEvent, Line
+from pcmklog.model import DatedEvent, Event, Line
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
@@ -160,3 +160,28 @@ def _list_undated(store: Store, product: Product) -> Iterator[tuple[str, str, in
     for row in store.table("release"):
         if row.product == product and row.exact:
             yield row.node, row.exact, Line(row.package_source, row.package_line) if row.event is None else row.event
+
+
+class PendingRestart(NamedTuple):
+    """The release that a node has `installed`, and the `startup` of the one that it runs."""
+
+    node: str
+    product: Product
+    installed: str
+    running: str
+    package: Line
+    startup: Event
+
+
+def list_pending_restarts(store: Store, product: Product) -> list[PendingRestart]:
+    """Return the nodes on which the next start of a product changes its release."""
+    packages = store.settings("packages", product)
+    last = {one.node: one for one in store.events(STARTUPS[product]) if one.ts is not None} if packages else {}
+    found: dict[str, PendingRestart] = {}
+    for row in (row for row in packages if row.node and row.node in last):
+        startup = last[row.node]
+        running = startup.fields.get("version", "")
+        if version_key(running) and version_key(row.value)[:3] not in ((), version_key(running)[:3]):
+            proof = Line(row.source, row.line)
+            found.setdefault(row.node, PendingRestart(row.node, product, row.value, running, proof, startup))
+    return list(found.values())

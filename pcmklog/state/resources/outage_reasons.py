@@ -5,7 +5,7 @@ is stopped cleanly because another member has failed has the reason `failure`.
 """
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from math import inf
 from operator import attrgetter
@@ -16,12 +16,22 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.config.changes import list_manual_change_times
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
-from pcmklog.state.resources.tables import MOVES, Outage, OutageReason, choose_reason
+from pcmklog.state.resources.tables import (
+    MOVES,
+    Outage,
+    OutageReason,
+    choose_reason,
+    date_by_request,
+    group_by_service,
+    list_outages,
+)
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store
 
 MAX_MOVE_IDLE_S = 20.0  # the longest time without any operation between the stop and the start of one move
 STARTING_TASKS = ("start", "promote")
+
+MIN_FAILBACK_OUTAGE_S = 10.0  # a shorter move hurts less than a warning about it
 
 
 def assign_reasons(store: Store, outages: Sequence[Outage]) -> list[Outage]:
@@ -155,3 +165,12 @@ def _share_with_group(outage: Outage, group: Sequence[Outage]) -> Outage:
     unfinished = [outage, *(member for member in together if member.ended is None)]
     starting_on = next((member.starting_on for member in unfinished if member.starting_on), None)
     return outage._replace(reason=choose_reason(unfinished), starting_on=starting_on)
+
+
+def find_long_failbacks(store: Store) -> Iterator[list[Outage]]:
+    """Yield the outages of each completed failback that took long.  The members of a group come together."""
+    failbacks = (row for row in list_outages(store) if row.form == "primitive" and row.reason == "failback")
+    for rows in group_by_service(failbacks):
+        ends = [row.ended for row in map(date_by_request, rows) if row.ended is not None and row.is_end_seen]
+        if len(ends) == len(rows) and max(ends) - date_by_request(rows[0]).began >= MIN_FAILBACK_OUTAGE_S:
+            yield rows

@@ -3,10 +3,10 @@
 Other code reads a startup or shutdown from `record.py`, and asks `good_runs.py` whether it went well and which one to
 compare it with.  The record is made in these stages:
 
-1. `run_tracker.py` follows the runs of the daemons.  `endings.py` and `last_words.py` add the ends that nobody
+1. `run_tracker.py` follows the runs of the daemons.  `endings.py` adds the ends that nobody
    reported.  Each view reads a process from `daemon_run.py`, and selects processes with `processes.py`.
 2. `reconstruct.py` matches the events with the steps in `models/`, and decides the outcome.
-3. `step_order.py` puts the steps in order, and `order_checks.py` finds the broken orders.
+3. `step_order.py` puts the steps in order, and finds the broken orders.
 4. `failed_starts.py` finds the reasons why starts failed, also of `attempts.py` in which no daemon logged anything.
 5. `readiness.py` revises the outcomes once these failures, quorum and resources are known.
 
@@ -21,18 +21,21 @@ from pcmklog.common.times import keep_dated_events
 from pcmklog.ingest.time.backlog import map_banner_waits
 from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
-from pcmklog.state.sequences.config_checks import mark_config_checks
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.endings import correct_endings, end_failed_start, is_in_gap
-from pcmklog.state.sequences.last_words import end_by_last_words
-from pcmklog.state.sequences.lookalikes import mark_lookalikes
+from pcmklog.state.sequences.endings import (
+    correct_endings,
+    end_by_last_words,
+    end_failed_start,
+    end_unlogged_stops,
+    is_in_gap,
+)
+from pcmklog.state.sequences.lookalikes import mark_config_checks, mark_lookalikes
 from pcmklog.state.sequences.model import load_stack_model
 from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
 from pcmklog.state.sequences.reconstruct import reconstruct_sequences
 from pcmklog.state.sequences.relevant_events import select_relevant_events
 from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.state.sequences.tables import TableWriter
-from pcmklog.state.sequences.unlogged_stops import end_unlogged_stops
 from pcmklog.store import Store
 
 

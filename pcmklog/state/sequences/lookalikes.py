@@ -1,24 +1,28 @@
-"""Give other kinds to lines that have the wording of a boot, a shutdown or quorum, and mean something else.
+"""Give other kinds to lines that have the wording of a boot, a shutdown, an exit or quorum, and mean something else.
 
 A syslog daemon logs its start and its end at a boot and a shutdown, but also when it is restarted, and older ones at
 each log rotation.  The systemd instance of a user logs `Startup finished` and `Reached target Shutdown` at each login
 and logout.  The subsystem SYNC of openais and Corosync 1.x logs `within the primary component` for every membership,
 with quorum or without (exec/sync.c).  A journal marks its own first record of each boot, which in that of a user or
 a unit can come days after the boot.
+
+The check `corosync -t` is a second process that reads the configuration and logs `exiting normally`, without a banner
+(exec/main.c).  The daemon unloads its services before it logs the same message.
 """
 
 from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.common.times import keep_dated_events
-from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, LONGEST_REBOOT_S, ROUNDING_S, SYSLOG_START_S
+from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, LONGEST_REBOOT_S, ROUNDING_S, SHUTDOWN_S, SYSLOG_START_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.run_tracker import START_KINDS
-from pcmklog.store import Store
+from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS, START_KINDS
+from pcmklog.store import Query, Store
 
 STARTED, STOPPED = "syslog.started", "syslog.stopped"
 ROTATION_WORDS = ("restart", "(re)start", "imklog")  # logged on SIGHUP too, by sysklogd and by rsyslog before 6
@@ -48,6 +52,26 @@ logged as (
 select m.event as id, max(coalesce(l.ts, s.first_ts)) as ts, bool_and(m.line >= s.lines) as is_last
 from marker m join source s on s.id = m.source asof left join logged l on l.source = m.source and l.line < m.line
 group by m.event
+"""
+
+MAX_CHECK_S = 2.0  # a check may log warnings before its last line
+# The daemon forks after its banner, so the pid of those lines says nothing.
+EXITS = """
+with logged as (select id, node, ts, pid, kind from event where role = 'messaging' and pid is not null),
+exits as (select * from logged where kind = 'corosync.exited'),
+stops as (select node, ts from event where kind in (select unnest($1::varchar[]))),
+own as (select node, pid, ts from logged semi join exits using (node, pid)),
+running as (select node, ts, pid from logged where kind not in ('corosync.started', 'corosync.features')),
+ends as (select node, ts, pid from exits)
+select e.id, r.pid <> e.pid as follows_another,
+  exists (select 1 from logged o where o.node = e.node and o.ts < e.ts - $2) as follows_any
+from exits e
+asof left join stops s on s.node = e.node and s.ts <= e.ts + $2
+asof left join ends x on x.node = e.node and x.ts < e.ts - $2
+asof left join own o on o.node = e.node and o.pid = e.pid and o.ts < e.ts - $2
+asof left join running r on r.node = e.node and r.ts < e.ts - $2
+where o.ts is null and (s.ts is null or s.ts < e.ts - $3 or x.ts >= s.ts)
+  and e.id in (select id from event where contains(text, 'exiting normally'))
 """
 
 
@@ -151,3 +175,24 @@ class _BootDetector:
 def _list_cluster_roles() -> list[str]:
     names = (name for name in daemons.get_roles() if daemons.get_family(name) in CLUSTER_FAMILIES)
     return sorted({daemons.get_role(name) for name in names} - {"", "init_script"})
+
+
+def mark_config_checks(store: Store) -> None:
+    """Relabel the exit events of `corosync -t` configuration checks, so that they do not count as the daemon's.
+
+    With a kind of their own, no later stage takes them for a stop or for a sign of life.
+    """
+    if not store.one(
+        Query(
+            "select 1 as one from event where kind = 'corosync.exited' and pid is not null limit 1",
+            requires="corosync.exited",
+        )
+    ):
+        return
+    exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, SHUTDOWN_S)
+    # An excerpt may have nothing but the last line of the daemon.
+    checks = [row.id for row in exits if row.follows_another or not (row.follows_any or is_excerpt(store))]
+    if checks:
+        store.execute(
+            "update event set kind = ?, role = '' where id in (select unnest(?::bigint[]))", CONFIG_CHECKED, checks
+        )

@@ -5,23 +5,28 @@ puts an end to it.  A stop begins when Pacemaker or Corosync is asked to stop an
 """
 
 from bisect import bisect_left, bisect_right
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from itertools import pairwise, zip_longest
 from math import inf
 from operator import attrgetter
 
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S, SHUTDOWN_S
+from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S, SHUTDOWN_S, TRAILING_LINES_S
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.authors import RunAuthors
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_int
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
-from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
-from pcmklog.state.sequences.step_order import order_steps, read_interval_ends, read_positions
+from pcmklog.state.sequences.step_order import (
+    drop_later_repetitions,
+    get_expected_children,
+    list_broken_orders,
+    order_steps,
+    read_interval_ends,
+    read_positions,
+)
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
@@ -355,3 +360,35 @@ def _check_durations(sequence: SequenceDraft, models: Sequence[StepModel]) -> No
 def _matches_pattern(pattern: str, name: str) -> bool:
     head, _, tail = pattern.partition("<child>")
     return name.startswith(head) and name.endswith(tail)
+
+
+class RunAuthors:
+    """The runs of one node, by role and pid."""
+
+    def __init__(self, runs: Sequence[DaemonRun]) -> None:
+        self._by_id = {run.id: run for run in runs}
+        self._by_process: dict[tuple[str, int | None], list[DaemonRun]] = defaultdict(list)
+        for run in runs:
+            if run.pid is not None and run.how != "refused":
+                self._by_process[run.role, run.pid].append(run)
+
+    def is_from_other_run(self, event: DatedEvent, runs: Sequence[DaemonRun]) -> bool:
+        """Return whether a line is from an earlier or later Corosync or pacemakerd than these, or from its child."""
+        candidates = self._by_process.get((daemons.get_role(event.daemon), event.pid), ())
+        owners = [self._find_owner(run) for run in candidates if _was_alive(run, event.ts)]
+        roles, ids = {run.role for run in runs}, {run.id for run in runs}
+        return bool(owners) and all(owner and owner.role in roles and owner.id not in ids for owner in owners)
+
+    def _find_owner(self, run: DaemonRun) -> DaemonRun | None:
+        """Return the Corosync or pacemakerd that a run is or belongs to; None if that is not known."""
+        if run.role in (MESSAGING, MCP):
+            return run
+        parent = self._by_id.get(run.parent or 0)
+        # The children of a pacemakerd that did not stop them can be adopted by the next one.
+        return parent if parent and parent.how in ("stopped", "running") else None
+
+
+def _was_alive(run: DaemonRun, at: float) -> bool:
+    began = -inf if run.began is None else run.began
+    ended = inf if run.ended is None else run.ended
+    return began - TRAILING_LINES_S <= at <= ended + TRAILING_LINES_S

@@ -3,13 +3,15 @@
 Source: resource-agents 4.12.0: heartbeat/Filesystem, LVM-activate and LVM.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import MOUNT_S
+from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.placement.needs import collect_reachable, map_predecessors
 from pcmklog.state.storage.changes import MOUNT_REQUESTED, find_uptime, list_storage_changes, select_events
 from pcmklog.state.storage.listings import list_block_devices, list_multipath_maps
@@ -140,3 +142,12 @@ def _list_links(store: Store, node: str, at: float) -> Iterator[tuple[Part, Part
         below = [(LISTED_LAYERS[kind], name) for name, kind in row.below if kind in LISTED_LAYERS]
         for upper in split_device(f"/dev/{row.name}") or split_device(f"/dev/mapper/{row.name}"):
             yield from ((upper, part) for part in below if part[0] == "map" or next_boot == inf)
+
+
+def list_spared_resources(store: Store, node: str, at: float, failures: Sequence[Event]) -> list[str]:
+    """Return the resources that stand on a known map, and of whose parts no failure names any."""
+    named = {event.fields[key].rstrip(",") for event in failures for key in ("map", "device") if key in event.fields}
+    maps = collect_map_names(store, node)
+    stacks = list_stacks(store, load_latest_cib(store, at), node, at)
+    on_maps = (stack for stack in stacks if maps & stack.list_names("map"))
+    return [stack.resource for stack in on_maps if named.isdisjoint(name for _, name in stack.parts)]

@@ -10,7 +10,7 @@ from pcmklog.rules.advice.environment import stack_environment
 from pcmklog.rules.advice.final_state import read_cib_state
 from pcmklog.rules.advice.recovery import Recovery, merge_goals
 from pcmklog.state.hazards import Hazard
-from pcmklog.state.resources.outside.strays import Stray
+from pcmklog.state.resources.outside.second_copies import Stray
 from pcmklog.state.resources.places import Place
 from tests.state.placement.cibs import DOWN, history, node, place, primitive, wrap
 

@@ -14,9 +14,8 @@ from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides
-from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow
-from pcmklog.state.hazards import Hazard
+from pcmklog.state.hazards import Hazard, is_in_loop
 from pcmklog.state.resources.places import Place
 from tests.rules.checks.bundles import corosync, write
 from tests.support.rule_samples import examine_sample

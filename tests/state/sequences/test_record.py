@@ -8,8 +8,7 @@ from pcmklog.report.sequences.timing import format_gap, format_offset, has_whole
 from pcmklog.state.sequences.daemon_run import DaemonRun
 from pcmklog.state.sequences.draft import ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import load_stack_model
-from pcmklog.state.sequences.order_checks import drop_later_repetitions, list_broken_orders
-from pcmklog.state.sequences.step_order import order_steps
+from pcmklog.state.sequences.step_order import drop_later_repetitions, list_broken_orders, order_steps
 from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.weakenings import WEAKENINGS
 from tests.support.paths import RULE_SAMPLES, SAMPLES

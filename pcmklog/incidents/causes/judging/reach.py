@@ -17,8 +17,7 @@ from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
-from pcmklog.state.host.commands.access import denies_access
-from pcmklog.state.host.commands.sweeps import may_sweep
+from pcmklog.state.host.commands.access import denies_access, may_sweep
 from pcmklog.state.host.filters.rules import is_in_network
 
 EXECUTED = ("agent", "program")

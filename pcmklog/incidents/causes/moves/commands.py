@@ -34,8 +34,8 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.nodes.shutdowns import find_shutdown
-from pcmklog.state.resources.creation import is_setup
 from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.untried import is_setup
 
 LONG_COMMAND_S = 120.0  # from the start of a command to its effect, if the command runs for a while
 PROPERTY_SET = "cib-bootstrap-options"  # the tools put it before the name of a property, to make its id

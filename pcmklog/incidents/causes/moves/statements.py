@@ -63,9 +63,9 @@ from pcmklog.state.host.collected.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.state.resources.blocked import find_blockage
-from pcmklog.state.resources.creation import list_untried_values
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.untried import list_untried_values
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource

@@ -20,7 +20,7 @@ from pcmklog.state.host.collected.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.network.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
 from pcmklog.state.host.peers.own_values import Identity, generalize_line, identify_node
 from pcmklog.state.host.peers.peer_files import FileDifference, FileLine, compare_peer_files
-from pcmklog.state.host.peers.peer_lines import locate_line, word_peer_line
+from pcmklog.state.host.peers.quoted_lines import locate_line, word_peer_line
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.store import Store
 from pcmklog.words import listing

@@ -12,7 +12,7 @@ from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.runtime_changes import LostChange, find_other_holder
 from pcmklog.state.host.peers.own_values import find_own_values, identify_node
 from pcmklog.state.host.peers.peer_files import FileLine
-from pcmklog.state.host.peers.peer_lines import word_peer_line
+from pcmklog.state.host.peers.quoted_lines import word_peer_line
 from pcmklog.store import Store
 
 OWN_KINDS = ("mount", "address", "route", "sysctl")

@@ -105,7 +105,7 @@ def list_host_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
 
 def _list_storage_steps(store: Store, sequence: SequenceRecord, span: Span) -> Iterator[HostStep]:
     if store.has("block.*"):
-        from pcmklog.state.storage.steps import list_storage_steps  # noqa: PLC0415 - only with storage
+        from pcmklog.state.storage.changes import list_storage_steps  # noqa: PLC0415 - only with storage
 
         for step, first, last in list_storage_steps(store, sequence.node, sequence.kind, *span):
             yield HostStep(step, last.ts, last.event, first.ts if first.ts < last.ts else None)

@@ -1,4 +1,4 @@
-"""Find the units that systemd was still starting at a time."""
+"""Find the units that systemd was still starting at a time, and those for which another unit was waiting."""
 
 from collections.abc import Iterator, Sequence
 from math import inf
@@ -66,3 +66,17 @@ def _find_late_ends(steps: Sequence[UnitChange], at: float) -> Iterator[Starting
     for step in steps:
         if step is first[step.name] and step.action == "finished" and step.ts > at:
             yield StartingUnit(step, step)
+
+
+def list_awaited_units(changes: Sequence[UnitChange], unit: str, judged: float) -> list[UnitChange]:
+    """Return the starts that were under way at a time, given the changes since a unit was asked to start.
+
+    There are none if systemd had come to that unit itself, or if any unit failed: then it did not merely wait.
+    """
+    before = [change for change in changes if change.ts <= judged and not change.is_base_system]
+    if any(change.unit == unit or change.action == "failed" for change in before):
+        return []
+    last = {change.name: change for change in before if not change.is_controlled}
+    awaited = [change for change in last.values() if change.action == "starting"]
+    failed = {change.name for change in changes if change.action == "failed"}
+    return awaited if failed.isdisjoint(change.name for change in awaited) else []

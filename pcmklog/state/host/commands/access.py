@@ -1,11 +1,19 @@
-"""Decide whether the owner and mode that a command sets keep an account from using a path."""
+"""Decide whether a command took a path from a service: by its owner and mode, or by deleting some files."""
 
+import posixpath
 import re
 from collections.abc import Collection, Iterable
+from fnmatch import fnmatchcase
+from itertools import pairwise
 
-from pcmklog.state.history.change import Change
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.state.history.change import Change, is_within
 
 READ_WRITE, SEARCH = 0o6, 0o1
+
+SOCKET = compile_lazily(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
+NAME_TESTS = ("-name", "-iname", "-path", "-ipath", "-wholename")
+EXCLUSIONS = ("-x", "-X", "--protect")
 
 
 def denies_access(effects: Iterable[Change], accounts: Collection[str], *, is_folder: bool = False) -> bool | None:
@@ -41,3 +49,31 @@ def is_owners_only(effect: Change) -> bool:
 def _split_owner(effect: Change) -> tuple[str, str]:
     owner, _, group = effect.detail.partition(":")
     return ("", group or owner) if effect.call.program == "chgrp" else (owner, group)
+
+
+def may_sweep(effect: Change, path: str) -> bool:
+    """Return whether a path passes the tests of a `swept` effect by its name; its age and size are not known."""
+    if path == effect.target or not is_within(path, effect.target):
+        return False
+    program, words = effect.call.program, [*effect.call.arguments]
+    if program != "find":  # the cleaners leave sockets that are in use
+        spared = (value for option, value in effect.call.options if option in EXCLUSIONS)
+        takes_all = effect.call.has("-a", "--all")
+        return not any(is_within(path, one) for one in spared) and (takes_all or not SOCKET.search(path))
+    wanted: list[bool] = []
+    for at, (test, value) in enumerate(pairwise(words)):
+        is_negated = words[at - 1] in ("!", "-not") or words[at + 2 : at + 3] == ["-prune"]
+        if test in NAME_TESTS and is_negated and (_matches(test, value, path) or is_within(path, value)):
+            return False
+        if test in NAME_TESTS and not is_negated:
+            wanted.append(_matches(test, value, path))
+        if test == "-type" and not is_negated and (value == "d" or (value == "f" and SOCKET.search(path))):
+            return False
+        if test == "-maxdepth" and value == "1" and not fnmatchcase(posixpath.dirname(path), effect.target):
+            return False
+    return any(wanted) or not wanted
+
+
+def _matches(test: str, pattern: str, path: str) -> bool:
+    name = posixpath.basename(path) if test in ("-name", "-iname") else path
+    return fnmatchcase(name.lower(), pattern.lower()) if test.startswith("-i") else fnmatchcase(name, pattern)

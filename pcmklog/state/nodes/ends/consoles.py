@@ -1,14 +1,15 @@
-"""Tie a kernel's last words on its console to a loss of that node.
+"""Tie a kernel's last words on its console or in a crash dump to a loss of that node.
 
 A console is kept over many boots, and its lines count seconds since the boot.  So a line belongs to the loss that came
 that long after a boot.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.onset import Onset
@@ -43,3 +44,17 @@ def match_uptime(uptime: float, boots: Sequence[float], losses: Sequence[tuple[f
     if errors and min(errors)[0] <= BOOT_S + DRIFT * uptime:
         return Placement(min(errors)[1])
     return Placement(is_unrelated=bool(losses) and len(errors) == len(losses))
+
+
+def date_panics(store: Store, node: str, onsets: Sequence[Onset]) -> Iterator[float]:
+    """Yield a time for each panic of a node that has none: that of its dump, or the start of the loss that fits."""
+    for event in store.events("kernel.panicked", node=node):
+        if event.ts is not None or "reason" not in event.fields or _may_be_fencing(store, node, event):
+            continue
+        if at := find_crash_dumps(store).get(event.source) or place_last_words(store, event, onsets).at:
+            yield at
+
+
+def _may_be_fencing(store: Store, node: str, panic: Event) -> bool:
+    """Return whether a fence device or sbd may have crashed the node because it was already silent."""
+    return "NMI" in panic.text or ("sysrq" in panic.text and "sbd" in load_event_times(store)[node].roles)

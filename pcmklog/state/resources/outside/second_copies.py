@@ -1,11 +1,21 @@
-"""The copy of a resource that a probe found on a node where the cluster had not started it."""
+"""Find the copies of a service that the cluster did not start: found by a probe, started at boot, or manually."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import LONGEST_BOOT_S, OPERATION_S, SAME_MOMENT_S
+from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import FOLDER, read_commands
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.resources.outside.actions import find_outside_start
+from pcmklog.state.resources.outside.units import map_units
+from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.tables import index_services
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 PROBE_TO_PLAN_S = 60.0  # from a probe to the scheduler's complaint
@@ -14,6 +24,16 @@ select event, ts, node, task, result from resource_operation
 where resource = ? and ts <= ? and node is not null and stage in ('result', 'confirmation')
   and (task in ('start', 'stop', 'probe', 'migrate_from') or task = 'monitor' and result = 'ok')
 order by ts, event
+"""
+
+HANDLED = """
+select 1 from resource_operation
+where resource = ? and node = ? and ts >= ? and ts < ? and task in ('start', 'stop') limit 1
+"""
+
+LATER_OPERATION = """
+select 1 from resource_operation where resource = ? and node = ? and ts > ?
+  and task in ('start', 'stop', 'probe') limit 1
 """
 
 
@@ -50,3 +70,75 @@ def find_second_copy(store: Store, resources: Iterable[str], at: float) -> Secon
         if len(copies) == 1:
             return copies[0]
     return None
+
+
+class BootCopy(NamedTuple):
+    """The unit or init script of a service, with the line that shows its start."""
+
+    unit: str
+    ts: float
+    proof: int | Line
+
+
+def find_boot_copy(store: Store, resource: str, node: str, probed: float) -> BootCopy | None:
+    """Return the copy that has run from the boot until a probe, untouched by the cluster."""
+    if start := find_outside_start(store, [resource], [node], probed):
+        copy = BootCopy(start.unit.removesuffix(".service"), start.ts, start.event) if start.at_boot else None
+    else:
+        copy = _find_process(store, resource, node, probed)
+    return copy if copy and store.one(HANDLED, resource, node, copy.ts - 1, probed - 1) is None else None
+
+
+def _find_process(store: Store, resource: str, node: str, probed: float) -> BootCopy | None:
+    """Return a process of the service that logged during the boot and after the probe; an init script may not log."""
+    names = {unit.removesuffix(".service") for unit in map_units(store).get(resource, ())}
+    spans = list_boot_spans(store, node, probed - LONGEST_BOOT_S, probed + LONGEST_BOOT_S)
+    boots = [span for span in spans if span.began <= probed]
+    if not (names and boots):
+        return None
+    boot = boots[-1]
+    until = min([probed + OPERATION_S, *(span.began for span in spans if span.began > probed)])
+    own = [line for line in read_lines(store, node, boot.began, until) if line.program in names and line.node == node]
+    alive = {line.pid for line in own if line.pid and line.ts >= probed}
+    early = (line for line in own if line.pid in alive and line.ts <= min(boot.ended, probed - 1))
+    return next((BootCopy(line.program, line.ts, line.proof) for line in early), None)
+
+
+class Stray(NamedTuple):
+    """The unit of a resource that was started on a node outside the cluster."""
+
+    resource: str
+    unit: str
+    node: str
+
+
+def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
+    """Yield the starts that the cluster never noticed, of resources that it runs on another node in the end."""
+    end = find_coverage(store).find_end()
+    for name in resources:
+        place, service, units = (
+            find_places(store).get(name),
+            index_services(store).get(name),
+            map_units(store).get(name),
+        )
+        if not (units and place and place.nodes and service) or service.form in ("clone", "promotable"):
+            continue
+        for node in (row.name for row in store.table("node") if row.has_logs and row.name not in place.nodes):
+            logged = None if end is None else find_outside_start(store, [name], [node], end)
+            unit, ts = (logged.unit, logged.ts) if logged else _find_typed_start(store, units, node)
+            if unit and store.one(LATER_OPERATION, name, node, ts) is None:
+                yield Stray(name, unit.removesuffix(".service"), node)
+
+
+def _find_typed_start(store: Store, units: Iterable[str], node: str) -> tuple[str, float]:
+    """Return the unit that the last command about them started, and when; an old systemd does not log unit names."""
+    names = {unit.removesuffix(".service") for unit in units}
+    for command in (one for one in reversed(read_commands(store)) if one.node == node):
+        text = FOLDER.sub("", command.text)
+        words = {word.removesuffix(".service") for word in text.split()}
+        if names & words and is_command_of_kind(text, "starts_or_stops_unit"):
+            boots = store.dated_events("system.booted", "kernel.booted", node=node)
+            if words & {"start", "restart"} and all(one.ts < command.ts for one in boots):
+                return min(names & words), command.ts
+            break
+    return "", inf

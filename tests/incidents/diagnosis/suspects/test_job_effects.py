@@ -2,8 +2,8 @@
 
 import pytest
 
+from pcmklog.state.host.commands.access import may_sweep
 from pcmklog.state.host.commands.effects import list_script_effects
-from pcmklog.state.host.commands.sweeps import may_sweep
 from tests.incidents.diagnosis.scenes import fail_monitor, make_activity, operate, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line

@@ -10,9 +10,9 @@ from pcmklog.incidents.causes.questions import WhoRanUnit
 from pcmklog.incidents.causes.suspects.ordering.dependencies import list_enforced_dependencies
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude
-from pcmklog.state.host.boots.enabled_by_package import list_enabling_lines
 from pcmklog.state.host.boots.remote_boots import find_remote_boot
-from pcmklog.state.resources.outside.boot_copies import find_boot_copy
+from pcmklog.state.host.boots.unit_states import list_enabling_lines
+from pcmklog.state.resources.outside.second_copies import find_boot_copy
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import clock
 

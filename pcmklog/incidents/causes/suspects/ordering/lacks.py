@@ -14,7 +14,7 @@ from pcmklog.incidents.failures.reasons import classify_reason, list_named_thing
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.state.config.config_files import list_nodes, read_files
-from pcmklog.state.fencing.sbd_disks import list_sbd_disks
+from pcmklog.state.fencing.devices import list_sbd_disks
 from pcmklog.state.host.boots.unit_survey import read_unit_settings
 from pcmklog.state.host.collected.inventory import find_inventory, read_interfaces
 from pcmklog.state.host.collected.symlinks import follow_symlinks, map_symlinks
