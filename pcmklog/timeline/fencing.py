@@ -9,6 +9,9 @@ from pcmklog.state.fencing.requests import (
     PROGRESS_KINDS,
     SUCCESS_KINDS,
     FencingRow,
+    Request,
+    list_requests,
+    map_idle_actions,
     read_fencings,
 )
 from pcmklog.state.onset import read_timeout
@@ -27,6 +30,9 @@ def list_fencing_entries(store: Store) -> Iterator[Entry]:
     for fencing in fencings:
         yield from _list_request(store, fencing, events)
     yield from list_fencing_results(store)
+    for event in store.events("fencing.of_us"):
+        if event.ts is not None:
+            yield Entry(event.ts, "own-fencing-reported", event.node, (event.id,))
     for event in store.events("fencing.delayed"):
         if event.ts is not None and (target := event.fields.get("target")):
             details = Details(peer=target, seconds=read_timeout(event.fields.get("delay")))
@@ -38,7 +44,7 @@ def list_fencing_results(store: Store) -> list[Entry]:
     """Return the entries of the requests that have succeeded or failed."""
     fencings = read_fencings(store)
     events = store.known({event for fencing in fencings for event in fencing.events})
-    return [entry for fencing in fencings for entry in _list_result(fencing, events)]
+    return [entry for fencing in fencings for entry in _list_result(store, fencing, events)]
 
 
 def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
@@ -62,12 +68,14 @@ def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]
         )
 
 
-def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
+def _list_result(store: Store, fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
     if fencing.ended is None:
         yield from _list_device_success(fencing, events)
         return
     at_end = [number for number in fencing.events if number in events and events[number].ts == fencing.ended]
     evidence = [*dict.fromkeys((*at_end[:1], *fencing.events))]
+    if fencing.is_done:
+        yield from _list_earlier_failure(list_requests(store)[fencing.id - 1])
     if fencing.outcome == "succeeded":
         # Another node may have tried the same device in vain.
         successes = [number for number in evidence[1:] if number in events and not _is_failure(events[number])]
@@ -76,13 +84,20 @@ def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[E
         further, executor = (
             ((), fencing.executor) if is_executor_shown else cite_reason(evidence, events, [fencing.executor])
         )
-        details = Details(peer=executor or "", device=device)
+        details = Details(peer=executor or "", device=device, operation=map_idle_actions(store).get(fencing.id, ""))
         yield Entry(fencing.ended, "fenced", fencing.target, tuple(dict.fromkeys((*proofs, *further))), details)
     elif fencing.outcome == "confirmed":
         yield Entry(fencing.ended, "fencing-confirmed", fencing.target, (evidence[0],))
     elif fencing.outcome == "failed":
         proofs, reason = cite_reason(evidence, events, [fencing.said])
         yield Entry(fencing.ended, "fencing-failed", fencing.target, proofs, Details(reason=reason))
+
+
+def _list_earlier_failure(request: Request) -> Iterator[Entry]:
+    """Yield the first failure of a request that succeeded in the end, although no retry was logged."""
+    for failure in request.select_lines(FAILURE_KINDS)[:1]:
+        if failure.ts is not None:
+            yield Entry(failure.ts, "fencing-failed", request.target, (failure.id,))
 
 
 def _list_device_success(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:

@@ -11,6 +11,7 @@ from pcmklog.state.sequences.gaps import read_gaps
 from pcmklog.store import Store
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry
+from pcmklog.timeline.self_resets import list_self_resets
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 MIN_JUMP_S = 1.0
@@ -26,6 +27,7 @@ def list_host_entries(store: Store) -> Iterator[Entry]:
         for shutdown in list_host_shutdowns(store, node.name):
             is_requested = follows_command(store, [node.name], shutdown.began, "reboots")
             yield Entry(shutdown.began, "host-shutdown", node.name, (shutdown.proof,), is_routine=is_requested)
+    yield from list_self_resets(store)
     yield from list_sudden_ends(store)
     yield from _list_clock_jumps(store)
     yield from _list_gaps(store)

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing import requests
-from pcmklog.state.fencing.requests import Request, _was_idle
+from pcmklog.state.fencing.requests import Request, _find_idle_action
 
 
 @pytest.mark.parametrize(
@@ -21,4 +21,4 @@ def test_only_a_request_whose_devices_all_did_nothing_is_idle(monkeypatch, actio
     monkeypatch.setattr(requests, "find_input", lambda *_: make_row(source=1))
     monkeypatch.setattr(requests, "load_cib", lambda *_: SimpleNamespace(resources=devices))
     rows = [make_row(kind="fencing.device_result", device=name, action="reboot") for name in devices]
-    assert _was_idle(None, Request("n1", rows, closed=100.0)) == is_idle
+    assert _find_idle_action(None, Request("n1", rows, closed=100.0)) == ("status" if is_idle else "")

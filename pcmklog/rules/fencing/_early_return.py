@@ -3,6 +3,7 @@
 from dataclasses import replace
 from math import ceil
 
+from pcmklog.common.windows import LOSS_TO_FENCING_S, QUICK_REBOOT_S, ROUNDING_S, SYSTEMD_START_TIMEOUT_S
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import get_advice
@@ -13,11 +14,9 @@ from pcmklog.state.nodes.stacks import SYSV, find_stack
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
-YOUNG_S = 30.0  # from a start to the report, where the request is not in the logs
-BOOT_S = 180.0  # the same from a boot
-LONGEST_FENCING_S = 600.0
 TOKEN_AND_CONSENSUS = 2.2  # tokens that pass until the peers form a membership without the node
-MARGIN_S, MIN_DELAY_S, START_TIMEOUT_S = 10, 30, 90
+BOOT_TO_REPORT_S = 180.0  # from a boot to the report, where the request is not in the logs
+DELAY_MARGIN_S, MIN_START_DELAY_S = 10, 30
 STARTED = {"pacemaker": "Pacemaker had started", "corosync": "Corosync had started", "boot": "it had booted"}
 SBD = Query(
     requires="sbd.* | setting:pacemaker.env | setting:cib.xml | snapshot_fact | fencing.*",
@@ -36,8 +35,8 @@ def find_return(store: Store, node: str, reported: float) -> Sign | None:
     asked = _find_request(store, node, reported)
     returns = read_returns(store)[node]
     if asked is None:
-        boot = returns.find_first(["boot"], reported - BOOT_S, reported)
-        asked = boot.ts if boot else reported - YOUNG_S
+        boot = returns.find_first(["boot"], reported - BOOT_TO_REPORT_S, reported)
+        asked = boot.ts if boot else reported - QUICK_REBOOT_S
     return returns.find_last(STARTS, asked, reported)
 
 
@@ -58,7 +57,7 @@ def explain_report(store: Store, finding: Finding) -> Finding:
         title=f"{node} learnt of its fencing at {clock(at)}, {duration(at - back.ts)} after {STARTED[back.kind]}.",
         evidence=(*finding.evidence, back.event),
         advice=_advise_delay(store, finding),
-        extra={"seconds": str(seconds), "timeout": str(seconds + START_TIMEOUT_S)},
+        extra={"seconds": str(seconds), "timeout": str(seconds + SYSTEMD_START_TIMEOUT_S)},
         variant="back-too-early",
     )
 
@@ -71,18 +70,18 @@ def _advise_delay(store: Store, finding: Finding) -> str:
 
 def _find_request(store: Store, node: str, reported: float) -> float | None:
     """Return when the fencing that was reported at a time had been asked for; a lone result does not tell."""
-    begins = (one.began for one in list_fencing_episodes(store) if one.target == node and one.began is not None)
-    return max((at for at in begins if reported - LONGEST_FENCING_S <= at < reported - 1), default=None)
+    begins = (episode.began for episode in list_fencing_episodes(store) if episode.target == node and episode.began)
+    return max((at for at in begins if reported - LOSS_TO_FENCING_S <= at < reported - ROUNDING_S), default=None)
 
 
 def _was_logging(store: Store, node: str, reported: float) -> bool:
     """Return whether the node's controller had been logging for longer than a new one would have."""
     first = load_event_times(store)[node].first(["controller"])
-    return first is not None and reported - first > YOUNG_S
+    return first is not None and reported - first > QUICK_REBOOT_S
 
 
 def _choose_delay(store: Store, node: str, reported: float) -> int:
     """Return a delay in seconds that outlasts this fencing and the loss of a token, in whole tens."""
     took = reported - (_find_request(store, node, reported) or reported)
     membership = TOKEN_AND_CONSENSUS * (find_token_ms(store, node) or 0) / 1000
-    return max(MIN_DELAY_S, ceil((max(took, membership) + MARGIN_S) / 10) * 10)
+    return max(MIN_START_DELAY_S, ceil((max(took, membership) + DELAY_MARGIN_S) / 10) * 10)

@@ -5,13 +5,12 @@ The fencer switches the node off with each device, then on with each, and only w
 
 from typing import NamedTuple
 
+from pcmklog.common.windows import REBOOT_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import coalesce, get_first_field
+from pcmklog.database.rows import get_first_field
+from pcmklog.model import Event
 from pcmklog.state.fencing.episodes import FencingEpisode
 from pcmklog.store import Store, once
-
-BOOT_S = 600.0  # a node that is back so soon did not wait for a person
-SLACK_S = 1.0
 
 
 class PowerFailure(NamedTuple):
@@ -26,8 +25,11 @@ class PowerFailure(NamedTuple):
 
 def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | None:
     """Return what came of switching on the target of a successful fencing, if a device failed to."""
-    since, until = episode.rows[0].ts or 0.0, episode.successes[0].ts or 0.0
-    lines = _index_lines(store).between([episode.target], since - SLACK_S, until + SLACK_S)
+    since, until = episode.rows[0].ts, episode.successes[0].ts
+    if since is None or until is None:
+        lines = [event for event in _list_lines(store) if event.node == episode.target and event.ts is None]
+    else:
+        lines = _index_lines(store).between([episode.target], since - ROUNDING_S, until + ROUNDING_S)
     ignored = [event for event in lines if event.kind == "fencing.unfence_ignored"]
     if not ignored:
         return None
@@ -38,11 +40,11 @@ def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | 
         for event in lines
         if get_first_field(event, "device") not in (*failed, None) and get_first_field(event, "rc") in ("0", None)
     ]
-    returned = episode.successful_request and episode.successful_request.returned
+    returned = episode.successful_request.returned if episode.successful_request else None
     return PowerFailure(
         failed,
         tuple(dict.fromkeys(get_first_field(event, "device") for event in others)),
-        has_booted=coalesce(returned, until + 2 * BOOT_S) <= until + BOOT_S,
+        has_booted=returned is not None and until is not None and returned <= until + REBOOT_S,
         has_returned=returned is not None,
         events=tuple(event.id for event in (*ignored, *others)),
     )
@@ -50,10 +52,15 @@ def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | 
 
 @once
 def _index_lines(store: Store) -> TimeIndex:
-    """Index the lines about switching a node on by that node."""
+    return TimeIndex(_list_lines(store))
+
+
+@once
+def _list_lines(store: Store) -> list[Event]:
+    """Return the lines about switching a node on, each with that node."""
     results = store.events("fencing.device_result", "fencing.device_called")
     lines = [
         *store.events("fencing.unfence_ignored"),
         *(event for event in results if get_first_field(event, "action") == "on"),
     ]
-    return TimeIndex.with_undated(event._replace(node=get_first_field(event, "target")) for event in lines)
+    return [event._replace(node=get_first_field(event, "target")) for event in lines]

@@ -21,6 +21,7 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.windows import SAME_ATTEMPT_S
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -28,6 +29,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
+from pcmklog.rules.fencing._episodes import select_episodes
 from pcmklog.rules.fencing._status import (
     is_being_fenced,
     list_history,
@@ -36,50 +38,52 @@ from pcmklog.rules.fencing._status import (
     name_target,
 )
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
-from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.episodes import FencingEpisode
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
+MAX_AGENT_LINES = 4
 NOT_RUN = ("Not installed (complete)", "Not installed (Done)")
 
 
 @rule("FEN602", "fencing-failed", "critical", reads=FENCING_KINDS)
 def fencing_failed(store: Store) -> Iterator[Finding]:
     """Report failed fencing, in one finding for each target and episode."""
-    yield from _not_told(store)
-    for episode in list_fencing_episodes(store):
-        failed = episode.failures
-        if not failed:
-            continue
-        first, last = failed[0].ts, failed[-1].ts
-        said = _agents(store, episode)
-        results = (row.result for row in episode.select_lines(("fenced.agent_result",)) if row.result != "success")
-        why = (
-            choose_reason(said)
-            or next((row.reason for row in failed if row.reason), "")
-            or next(filter(None, results), "")
-        )
-        no_device = any(words in why for words in ("No fence device", "No such device")) and not said
-        shown = "the fence agent could not be run" if why in NOT_RUN else why
-        lead = f"Fencing of {episode.target} failed at {clock(first)}{_count(episode)}"
-        yield Finding(
-            episode.target,
-            f"{lead}{f': {shown}' if shown else ''}{_then(episode)}.",
-            quote=why,
-            lead=f"{lead}.",
-            at=first,
-            until=last if first is not None and last is not None and last > first else None,
-            evidence=tuple(_proofs(episode, said)[:MAX_COURSE_LINES]),
-            nodes=tuple(dict.fromkeys((episode.target, *(row.node for row in failed if row.node)))),
-            advice=get_advice("FEN602", "without-device") if no_device else "",
-            variant="no-device" if no_device else "",
-        )
+    yield from _list_unreported(store)
+    for episode, entry in select_episodes(store, "fencing-failed"):
+        if episode.failures:
+            yield replace(_report(store, episode), entry=entry)
 
 
-def _not_told(store: Store) -> Iterator[Finding]:
-    """Pacemaker fenced the node, but CMAN did not learn of it."""
+def _report(store: Store, episode: FencingEpisode) -> Finding:
+    failed, errors = episode.failures, _list_agent_errors(store, episode)
+    first, last = failed[0].ts, failed[-1].ts
+    reason = choose_reason(errors) or _find_logged_reason(episode)
+    has_no_device = not errors and any(words in reason for words in ("No fence device", "No such device"))
+    shown = "the fence agent could not be run" if reason in NOT_RUN else reason
+    lead = f"Fencing of {episode.target} failed at {clock(first)}{_word_attempts(episode)}"
+    return Finding(
+        episode.target,
+        f"{lead}{f': {shown}' if shown else ''}{_word_later_success(episode)}.",
+        quote=reason,
+        lead=f"{lead}.",
+        at=first,
+        until=last if first is not None and last is not None and last > first else None,
+        evidence=tuple(_list_proofs(episode, errors)[:MAX_COURSE_LINES]),
+        nodes=tuple(dict.fromkeys((episode.target, *(row.node for row in failed if row.node)))),
+        advice=get_advice("FEN602", "without-device") if has_no_device else "",
+        variant="no-device" if has_no_device else "",
+    )
+
+
+def _find_logged_reason(episode: FencingEpisode) -> str:
+    results = (row.result for row in episode.select_lines(("fenced.agent_result",)) if row.result != "success")
+    return next(filter(None, (*(row.reason for row in episode.failures), *results)), "")
+
+
+def _list_unreported(store: Store) -> Iterator[Finding]:
+    """Yield the successful fencing operations that Pacemaker could not report to CMAN."""
     for event in store.events("fencing.cman_told"):
         if event.text.startswith(("Could not notify CMAN", "Confirmation of CMAN")):
             target = event.fields.get("target") or "the node"
@@ -95,26 +99,29 @@ def _not_told(store: Store) -> Iterator[Finding]:
             )
 
 
-def _agents(store: Store, episode: FencingEpisode) -> list[AgentError]:
-    """What the agents wrote from the request to the last failure."""
+def _list_agent_errors(store: Store, episode: FencingEpisode) -> list[AgentError]:
+    """Return what the agents wrote from the request to the last failure."""
     last = episode.failures[-1].ts
     return (
-        select_agent_errors(store, episode.began, last + ATTEMPT)
+        select_agent_errors(store, episode.began, last + SAME_ATTEMPT_S)
         if episode.began is not None and last is not None
         else []
     )
 
 
-def _proofs(episode: FencingEpisode, said: list[AgentError]) -> list[int]:
-    first = [*(row.id for row in episode.failures[: MAX_COURSE_LINES // 2]), *(one.event for one in said[:4])]
+def _list_proofs(episode: FencingEpisode, errors: list[AgentError]) -> list[int]:
+    first = [
+        *(row.id for row in episode.failures[: MAX_COURSE_LINES // 2]),
+        *(error.event for error in errors[:MAX_AGENT_LINES]),
+    ]
     return list(dict.fromkeys((*first, *episode.events)))
 
 
-def _count(episode: FencingEpisode) -> str:
+def _word_attempts(episode: FencingEpisode) -> str:
     """Word the number of failed requests; where the logs lack the requests, pauses tell the failures apart."""
     attempts, last = 0, float("-inf")
     for row in episode.failures:
-        if row.ts is not None and row.ts - last > ATTEMPT:
+        if row.ts is not None and row.ts - last > SAME_ATTEMPT_S:
             attempts += 1
         last = row.ts if row.ts is not None else last
     failed = [request for request in episode.requests if request.outcome == "failed"]
@@ -123,7 +130,7 @@ def _count(episode: FencingEpisode) -> str:
     return f" ({times(attempts)})" if attempts > 1 else ""
 
 
-def _then(episode: FencingEpisode) -> str:
+def _word_later_success(episode: FencingEpisode) -> str:
     how = "an administrator confirmed it" if episode.is_confirmed else "it succeeded"
     return f", but {how} at {clock(episode.fenced)}" if episode.fenced is not None else ""
 

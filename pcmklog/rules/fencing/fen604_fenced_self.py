@@ -21,66 +21,31 @@ two nodes may have run the same resources, which can destroy data.
 3. [changes] If the node was cut off from the cluster, repair its network; the reset was intended then.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
 from pcmklog.common.spans import split_runs
-from pcmklog.database.near import index_by_time
-from pcmklog.database.rows import group_rows
-from pcmklog.model import Finding
+from pcmklog.common.windows import BURST_GAP_S, DYING_S, LEAD_UP_S
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows, make_row
+from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import name_entry, report_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.fencing._early_return import explain_report, find_return
 from pcmklog.state.invariants import list_breaches
 from pcmklog.state.nodes.ends.watchdog import find_disk_loss, ignores_pacemaker
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Store, once
+from pcmklog.timeline.entry import Entry
 from pcmklog.words import clock
 
-EPISODE = 60.0
-QUERY = Query(
-    requires="fencing.of_us | fencing.own_required | fencing.self | sbd.* | qdisk.rebooting | ocfs.reset | "
-    "ocfs.heartbeat_failed",
-    sql="""
-select id, ts, kind, text,
-  case when kind = 'fencing.self' then fields->>'target' else node end as node
-from event
-where kind in ('fencing.of_us', 'fencing.own_required', 'sbd.rebooting', 'sbd.reset_requested', 'sbd.parent_dead',
-    'qdisk.rebooting', 'ocfs.reset', 'ocfs.heartbeat_failed')
-  or (kind = 'sbd.message_received' and regexp_matches(lower(fields->>'command'), 'reset|off|crashdump'))
-  or (kind = 'fencing.self' and text like 'Self-fencing%')
-order by ts nulls first, id
-""",
-)
-# sbd stopped feeding the watchdog: it says why, and the next thing that the node logs is a boot
-STARVED = Query(
-    requires="sbd.latency | sbd.unhealthy | sbd.servant_outdated | sbd.majority_lost",
-    sql="""
-with up as (
-  select node, ts, event from boot union select node, ts, id from event where kind = 'kernel.booted'
-), said as (
-  select s.node, s.ts, s.id, min(b.ts) as boot, arg_min(b.event, (b.ts, b.event)) as event
-  from event s join up b on b.node = s.node and b.ts between s.ts and s.ts + 180
-  where s.kind in ('sbd.latency', 'sbd.unhealthy', 'sbd.servant_outdated', 'sbd.majority_lost') group by all
-)
-select node, boot, event, min(ts) as ts, list(id order by ts, id) as events
-from said where not exists (
-  select 1 from event x where x.node = said.node and x.ts between said.ts and said.boot
-    and x.kind in ('system.shutting_down', 'sbd.servant_healthy', 'sbd.healthy')
-)
-group by node, boot, event
-order by 4
-""",
-)
-TROUBLE = """
-select id, node, ts from event
-where kind in ('sbd.latency', 'sbd.unhealthy', 'sbd.servant_outdated', 'sbd.majority_lost', 'sbd.pacemaker_lost',
-    'sbd.messaging_lost', 'sbd.disk_failed')
-  and level not in ('info', 'debug')
-order by ts, id
-"""
-_trouble = index_by_time(TROUBLE)
-MOST_TROUBLE = 8
+OWN_FENCING = "own-fencing-reported"
+WATCHDOG_TO_BOOT_S = 180.0  # from sbd's complaint to the boot that follows the reset
+MAX_COMPLAINTS = 8  # in the evidence
+NO_LIVENESS = ("sbd.latency", "sbd.unhealthy", "sbd.servant_outdated", "sbd.majority_lost")
+COMPLAINTS = (*NO_LIVENESS, "sbd.pacemaker_lost", "sbd.messaging_lost", "sbd.disk_failed")
+RELIEFS = ("system.shutting_down", "sbd.servant_healthy", "sbd.healthy")  # after which no reset was due
 WORDS = {
     "fencing.of_us": "kept running at {} although its fencing had been reported as successful",
     "fencing.self": "was left to fence itself by its watchdog at {}",
@@ -109,62 +74,81 @@ WORDS = {
     ),
 )
 def fenced_self(store: Store) -> Iterator[Finding]:
-    """Report nodes that fenced themselves or outlived their fencing; a node's lines within a minute are one finding."""
-    by_node = group_rows((row for row in store.rows(QUERY) if row.node is not None), "node")
-    groups = {node: split_runs(rows, partial(_is_same_episode, store)) for node, rows in by_node.items()}
+    """Report nodes that fenced themselves or outlived their fencing.  A node's close entries are one finding."""
+    entries = select_entries(store, "self-reset", "self-reset-due", OWN_FENCING)
+    # FEN606 reports the resets by Pacemaker and Heartbeat.
+    entries = [entry for entry in entries if entry.node and entry.details.program not in ("Pacemaker", "Heartbeat")]
+    for of_node in group_rows(entries, "node").values():
+        for series in split_runs(of_node, partial(_is_same_episode, store)):
+            yield _report(store, series)
+    reported = TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
+
+    def is_reported(node: str | None, at: float | None) -> bool:
+        return at is not None and reported.has(node or "", at - BURST_GAP_S, at + BURST_GAP_S)
+
+    fenced = TimeIndex(
+        make_row(id=0, node=entry.node, ts=entry.ts, entry=entry) for entry in select_entries(store, "fenced")
+    )
     for breach in list_breaches(store, "fenced-is-silent"):
         node = breach.nodes[0]
-        if not _told(groups, node, breach.ts):
-            yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events))
-    for node, known in groups.items():
-        for group in known:
-            found = _finding(store, node, group)
-            yield _add_disk_loss(store, node, found) if group[0].kind == "sbd.rebooting" else found
-    for row in store.rows(STARVED):
-        if not _told(groups, row.node, row.ts) and not _told(groups, row.node, row.boot):
-            found = Finding(
-                row.node,
-                f"{row.node} was apparently reset by its watchdog after {clock(row.ts)}: sbd had reported no liveness.",
-                at=row.ts,
-                until=row.boot,
-                evidence=(*row.events[:MAX_REPEATS], row.event),
-                confidence=0.8,
-                variant="starved",
-            )
-            yield _add_disk_loss(store, row.node, found)
+        if not is_reported(node, breach.ts):
+            fencing = fenced.last(node, breach.ts)
+            entry = name_entry(fencing.entry) if fencing else None
+            yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events), entry=entry)
+    for boot in select_entries(store, "booted"):
+        complaints = _list_last_complaints(store, boot)
+        if complaints and not is_reported(boot.node, complaints[0].ts) and not is_reported(boot.node, boot.ts):
+            yield _report_watchdog(store, boot, complaints)
 
 
-def _add_disk_loss(store: Store, node: str, found: Finding) -> Finding:
-    """Return a reset by sbd with the loss of the disk that led to it, if there was one."""
-    loss = find_disk_loss(store, node, found.until or found.at) if found.at is not None else None
-    if loss is None:
-        return found
-    variant = "sbd-only-disk-lost" if ignores_pacemaker(store, node) else "sbd-disk-lost"
-    return replace(found, variant=variant, evidence=tuple(dict.fromkeys((*found.evidence, loss.id))))
+def _is_same_episode(store: Store, last: Entry, entry: Entry) -> bool:
+    """Return whether an entry follows another closely, and the node has not come back between them."""
+    back = find_return(store, entry.node or "", entry.ts) if entry.kind == OWN_FENCING else None
+    return entry.ts - last.ts < BURST_GAP_S and not (back and back.ts > last.ts)
 
 
-def _is_same_episode(store: Store, last: Row, row: Row) -> bool:
-    """Return whether a line follows another closely, and the node has not come back between them."""
-    if row.ts is None or last.ts is None:
-        return True
-    back = find_return(store, row.node, row.ts) if row.kind == "fencing.of_us" else None
-    return bool(row.ts - last.ts < EPISODE) and not (back and back.ts > last.ts)
-
-
-def _told(groups: dict[str, list[list[Row]]], node: str, ts: float | None) -> bool:
-    return any(ts is None or group[0].ts is None or abs(group[0].ts - ts) < EPISODE for group in groups.get(node, ()))
-
-
-def _finding(store: Store, node: str, group: list[Row]) -> Finding:
-    first, last = group[0], group[-1]
-    dated = first.ts is not None and last.ts is not None
-    trouble = _trouble(store).between([node], first.ts - 120, last.ts + 5) if dated else []
-    before = [row.id for row in trouble[-MOST_TROUBLE:]]
-    found = Finding(
-        node,
-        f"{node} {WORDS.get(first.kind, 'was reset by sbd at {}').format(clock(first.ts))}.",
-        at=first.ts,
-        until=last.ts if last.ts != first.ts else None,
-        evidence=tuple(dict.fromkeys((*(row.id for row in group[:MAX_REPEATS]), *sorted(before)))),
+def _report(store: Store, series: Sequence[Entry]) -> Finding:
+    first = series[0]
+    events = [store.event(proof) for entry in series[:MAX_REPEATS] for proof in entry.proofs if isinstance(proof, int)]
+    began, ended = first.ts, max(event.ts for event in events if event.ts is not None)
+    near = _index_sbd(store).between([first.node or ""], began - LEAD_UP_S, ended + DYING_S)
+    complaints = [event.id for event in near if event.kind in COMPLAINTS and event.level not in ("info", "debug")]
+    words = WORDS.get(events[0].kind, "was reset by sbd at {}")
+    finding = replace(
+        report_entry(first, f"{first.node} {words.format(clock(began))}."),
+        until=ended if ended > began else None,
+        evidence=(*(event.id for event in events[:MAX_REPEATS]), *sorted(complaints[-MAX_COMPLAINTS:])),
     )
-    return explain_report(store, found) if first.kind == "fencing.of_us" else found
+    if first.kind == OWN_FENCING:
+        return explain_report(store, finding)
+    return _add_disk_loss(store, finding, ended) if events[0].kind == "sbd.rebooting" else finding
+
+
+def _list_last_complaints(store: Store, boot: Entry) -> list[Event]:
+    """Return the messages with which sbd stopped feeding the watchdog, if the node logged a boot next."""
+    recent = _index_sbd(store).between([boot.node or ""], boot.ts - WATCHDOG_TO_BOOT_S, boot.ts)
+    relieved = max((event.ts for event in recent if event.kind in RELIEFS), default=None)
+    return [event for event in recent if event.kind in NO_LIVENESS and (relieved is None or event.ts > relieved)]
+
+
+@once
+def _index_sbd(store: Store) -> TimeIndex:
+    return TimeIndex(store.events(*COMPLAINTS, *RELIEFS))
+
+
+def _report_watchdog(store: Store, boot: Entry, complaints: Sequence[Event]) -> Finding:
+    at = complaints[0].ts
+    title = f"{boot.node} was apparently reset by its watchdog after {clock(at)}: sbd had reported no liveness."
+    evidence = (*(event.id for event in complaints[:MAX_REPEATS]), boot.proofs[0])
+    finding = replace(report_entry(boot, title), at=at, until=boot.ts, evidence=evidence, confidence=0.8)
+    return _add_disk_loss(store, replace(finding, variant="starved"), boot.ts)
+
+
+def _add_disk_loss(store: Store, finding: Finding, reset: float) -> Finding:
+    """Return a reset by sbd with the loss of the disk that led to it, if there was one."""
+    node = finding.node or ""
+    loss = find_disk_loss(store, node, reset)
+    if loss is None:
+        return finding
+    variant = "sbd-only-disk-lost" if ignores_pacemaker(store, node) else "sbd-disk-lost"
+    return replace(finding, variant=variant, evidence=tuple(dict.fromkeys((*finding.evidence, loss.id))))

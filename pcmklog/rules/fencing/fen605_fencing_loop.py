@@ -24,12 +24,15 @@ cluster whose link failed: with `two_node` each side keeps quorum.
    quorum device.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from pcmklog.model import Finding
+from pcmklog.common.windows import LONGEST_REBOOT_S, STONITH_TIMEOUT_S
+from pcmklog.model import EntryName, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.rules.fencing._episodes import REQUESTS, SUCCESSES, select_episodes
+from pcmklog.state.fencing.episodes import FencingEpisode
 from pcmklog.state.fencing.races import list_randomly_delayed
 from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
@@ -37,47 +40,62 @@ from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-RACE, LOOP = 60.0, 3600.0  # seconds
 ABSENT = (UNCLEAN, UNSEEN, "no longer part of the cluster", "un-expectedly down")
 """The scheduler's reasons that say no more than that the node is not there."""
+
+
+class Attempt(NamedTuple):
+    """An episode of fencing whose time is known, with the nodes that requested it and its first entry."""
+
+    began: float
+    episode: FencingEpisode
+    askers: frozenset[str]
+    entry: EntryName | None
 
 
 @rule("FEN605", "fencing-loop", "critical", reads=FENCING_KINDS)
 def fencing_loop(store: Store) -> Iterator[Finding]:
     """Report each pair of nodes that requested each other's fencing, in one finding for the pair."""
-    known = [(episode, episode.askers) for episode in list_fencing_episodes(store) if episode.began is not None]
-    told: set[frozenset[str]] = set()
-    for n, (one, askers) in enumerate(known):
-        for other, others in known[n + 1 :]:
-            gap = (other.began or 0.0) - (one.began or 0.0)
-            if gap >= LOOP:
+    selected = select_episodes(store, *REQUESTS, *SUCCESSES, "fencing-failed")
+    attempts = [Attempt(episode.began, episode, episode.askers, entry) for episode, entry in selected if episode.began]
+    reported: set[frozenset[str]] = set()
+    for place, first in enumerate(attempts):
+        for second in attempts[place + 1 :]:
+            if second.began - first.began >= LONGEST_REBOOT_S:
                 break
-            pair = frozenset((one.target, other.target))
-            if len(pair) < 2 or pair in told or other.target not in askers or one.target not in others:
-                continue
-            if one.fenced is not None and has_met(store, one.target, other.target, one.fenced, other.began or 0.0):
-                continue
-            if gap < RACE and (one.successes or other.successes):
-                told.add(pair)
-                yield _finding(store, one, other, "requested fencing of each other", one.began, other.began)
-            elif one.successes and other.successes and not _has_own_cause(store, other, one.began or 0.0):
-                told.add(pair)
-                yield _finding(store, one, other, "fenced each other in turn", one.fenced, other.fenced)
+            pair = frozenset((first.episode.target, second.episode.target))
+            if pair not in reported and (finding := _judge_pair(store, first, second)):
+                reported.add(pair)
+                yield finding
 
 
-def _has_own_cause(store: Store, episode: FencingEpisode, since: float) -> bool:
+def _judge_pair(store: Store, first: Attempt, second: Attempt) -> Finding | None:
+    """Return the finding of two attempts if they are a race or a loop."""
+    earlier, later = first.episode, second.episode
+    is_mutual = earlier.target != later.target and later.target in first.askers and earlier.target in second.askers
+    if not is_mutual:
+        return None
+    if earlier.fenced is not None and has_met(store, earlier.target, later.target, earlier.fenced, second.began):
+        return None
+    if second.began - first.began < STONITH_TIMEOUT_S and (earlier.successes or later.successes):
+        return _report(store, first, second, "requested fencing of each other", (first.began, second.began))
+    if earlier.successes and later.successes and not _has_own_cause(store, second, first.began):
+        return _report(store, first, second, "fenced each other in turn", (earlier.fenced, later.fenced))
+    return None
+
+
+def _has_own_cause(store: Store, attempt: Attempt, since: float) -> bool:
     """Return whether a node was fenced for more than being out of reach of a peer that had just booted."""
+    episode = attempt.episode
     reasons = (row.reason for row in episode.select_lines(PLAN_KINDS) if row.reason)
     if episode.manual_command or any(not any(words in reason for words in ABSENT) for reason in reasons):
         return True
     shutdowns = (row for row in store.table("sequence") if (row.kind, row.node) == ("shutdown", episode.target))
-    return any(since < (row.began or 0.0) < (episode.began or 0.0) for row in shutdowns)
+    return any(row.began is not None and since < row.began < attempt.began for row in shutdowns)
 
 
-def _finding(
-    store: Store, one: FencingEpisode, other: FencingEpisode, words: str, first: float | None, second: float | None
-) -> Finding:
-    names = sorted((one.target, other.target))
+def _report(store: Store, first: Attempt, second: Attempt, words: str, moments: Sequence[float | None]) -> Finding:
+    names = sorted((first.episode.target, second.episode.target))
     half, device = MAX_COURSE_LINES // 2, _find_own_device(store, *names)
     variant, extra = "", {}
     if device:
@@ -86,13 +104,14 @@ def _finding(
         variant, extra = "random-delay", {"fence device": randomized[0], "survivor": names[0]}
     return Finding(
         None,
-        f"{names[0]} and {names[1]} {words} at {' and '.join(dict.fromkeys(map(clock, (first, second))))}.",
-        at=one.began,
-        until=other.began if other.began != one.began else None,
-        evidence=(*one.events[:half], *other.events[:half]),
+        f"{names[0]} and {names[1]} {words} at {' and '.join(dict.fromkeys(map(clock, moments)))}.",
+        at=first.began,
+        until=second.began if second.began != first.began else None,
+        evidence=(*first.episode.events[:half], *second.episode.events[:half]),
         nodes=tuple(names),
         extra=extra,
         variant=variant,
+        entry=first.entry,
     )
 
 

@@ -21,6 +21,7 @@ result answers a new request, a node keeps running that should be off.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -29,8 +30,8 @@ from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
-FRESH = 60.0  # seconds in which the clean-up belongs to the fencing itself
-TOLD = Query(
+FENCING_CLEANUP_S = 60.0  # in which the clean-up belongs to the fencing itself
+USES = Query(
     requires="fencing.cleaned | fencing.recent | fencing.late",
     sql="""
 select fields->>'target' as target, min(ts) as first, max(ts) as last, list(id order by ts, id) as events, kind
@@ -54,10 +55,16 @@ def stale_fencing_state(store: Store) -> Iterator[Finding]:
         for row in episode.successes[:1]
         if row.ts is not None
     ]
-    for row in store.rows(TOLD):
-        last = max((ts for target, ts in fenced if target == row.target and ts <= row.first + 2), default=None)
-        proof = () if last is None else read_node_histories(store)[row.target].is_back(last + 1, row.first).evidence
-        late = row.kind == "fencing.cleaned" and last is not None and row.first - last >= FRESH
+    for row in store.rows(USES):
+        last = max(
+            (ts for target, ts in fenced if target == row.target and ts <= row.first + SAME_MOMENT_S), default=None
+        )
+        proof = (
+            ()
+            if last is None
+            else read_node_histories(store)[row.target].is_back(last + ROUNDING_S, row.first).evidence
+        )
+        late = row.kind == "fencing.cleaned" and last is not None and row.first - last >= FENCING_CLEANUP_S
         if not proof and not late:
             continue
         after = f", {duration(row.first - last)} after its fencing" if last is not None else ""

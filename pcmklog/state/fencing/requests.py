@@ -189,8 +189,14 @@ def read_fencings(store: Store) -> tuple[FencingRow, ...]:
 @once
 def read_effective_fencings(store: Store) -> list[FencingRow]:
     """Return the successful fencing operations, without those for which no device did anything."""
-    requests = list_requests(store)
-    return [row for row in read_fencings(store) if row.is_done and not _was_idle(store, requests[row.id - 1])]
+    return [row for row in read_fencings(store) if row.is_done and row.id not in map_idle_actions(store)]
+
+
+@once
+def map_idle_actions(store: Store) -> dict[int, str]:
+    """Return the action that the devices ran in place of fencing, by the ID of each such successful operation."""
+    done = ((number, request) for number, request in enumerate(list_requests(store), 1) if request.is_done)
+    return {number: action for number, request in done if (action := _find_idle_action(store, request))}
 
 
 @once
@@ -200,15 +206,16 @@ def list_spared_nodes(store: Store) -> set[str]:
     return reported.difference(row.target for row in read_effective_fencings(store))
 
 
-def _was_idle(store: Store, request: Request) -> bool:
-    """Return whether all devices of a request were set to run an action such as `status` in place of fencing."""
-    names = {row.device for row in request.select_lines(DEVICE_KINDS) if row.device}
+def _find_idle_action(store: Store, request: Request) -> str:
+    """Return an action such as `status`, if all devices of a request were set to run one in place of fencing."""
+    names = sorted({row.device for row in request.select_lines(DEVICE_KINDS) if row.device})
     used = find_input(store, request.closed) if names and request.closed else None
     if used is None or (cib := load_cib(store, used.source)) is None:
-        return False
-    action = next((row.action for row in request.rows if row.action in ("reboot", "off")), "")
+        return ""
+    wanted = next((row.action for row in request.rows if row.action in ("reboot", "off")), "")
     devices = [cib.resources.get(name) for name in names]
-    return all(device and device.parameters.text(f"pcmk_{action}_action") in IDLE_ACTIONS for device in devices)
+    actions = [device.parameters.text(f"pcmk_{wanted}_action") if device else "" for device in devices]
+    return actions[0] if all(action in IDLE_ACTIONS for action in actions) else ""
 
 
 @once

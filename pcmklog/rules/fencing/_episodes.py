@@ -1,0 +1,24 @@
+"""Select fencing operations from the timeline, with the episodes that describe them."""
+
+from collections.abc import Iterator
+
+from pcmklog.model import EntryName
+from pcmklog.rules.engine.events import name_entry, select_entries
+from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.store import Store
+
+REQUESTS = ("fencing-decided", "fencing-requested")
+SUCCESSES = ("fenced", "fencing-confirmed")
+
+
+def select_episodes(store: Store, *kinds: str) -> Iterator[tuple[FencingEpisode, EntryName | None]]:
+    """Yield each episode that has an entry of some kinds, with the first such entry.
+
+    An episode that has lines without a time comes too, because the timeline cannot show those lines.
+    """
+    entries = {proof: entry for entry in select_entries(store, *kinds, with_routine=True) for proof in entry.proofs}
+    for episode in list_fencing_episodes(store):
+        if cited := [entries[row.id] for row in episode.rows if row.id in entries]:
+            yield episode, name_entry(cited[0])
+        elif any(row.ts is None for row in episode.rows):
+            yield episode, None
