@@ -126,6 +126,16 @@ def _group_clean_stops(store: Store) -> dict[tuple[str, float | None], list[Outa
     return found
 
 
+def list_outages_of_shutdown(store: Store, node: str, requested: float) -> list[Outage]:
+    """Return the outages of the services that Pacemaker stopped when it was asked to shut down at a time."""
+    return [
+        outage
+        for (source, began), outages in _group_clean_stops(store).items()
+        if source == node and began is not None and abs(began - requested) <= SAME_MOMENT_S
+        for outage in outages
+    ]
+
+
 @once
 def find_automatic_stops(store: Store) -> list[AutomaticStop]:
     """Return the outages that a job, a package or another program asked for."""

@@ -3,6 +3,8 @@
 import pytest
 
 from tests.support.reports import analyze_briefly
+from tests.support.shop import examine_shop, start_shop, stop
+from tests.support.timelines import pacemakerd, systemd
 
 RESULT = "pacemaker-controld[117]: notice: Result of {} operation for web on node1: ok"
 TYPED = "sudo:      ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/{}"
@@ -34,3 +36,19 @@ def test_a_service_that_stays_down_is_a_finding_unless_it_may_have_been_typed(tm
     log.write_text("".join(f"Nov 22 10:{at} node1 {text}\n" for at, text in lines.items()))
     findings = analyze_briefly([log], jobs=1)["findings"]
     assert [one["title"] for one in findings if one["code"].startswith("SYS")] == titles
+
+
+def test_a_move_after_a_stop_through_binds_to_is_an_outage_of_that_fault(tmp_path):
+    lines = [
+        systemd(100.1, "n1", "vpn.service: Failed with result 'exit-code'."),
+        systemd(100.11, "n1", "Stopping pacemaker.service - Pacemaker High Availability Cluster Manager..."),
+        pacemakerd(100.2, "n1", "Shutting down Pacemaker"),
+        *stop(101, "n1", "vip"),
+        *stop(102, "n1", "db"),
+        pacemakerd(104, "n1", "Shutdown complete"),
+        *start_shop(105, "n2"),
+    ]
+    done = examine_shop(tmp_path, *lines)
+    (finding,) = (finding for finding in done.findings if finding.code == "SYS965")
+    (incident,) = (incident for incident in done.incidents if finding.id in incident.findings)
+    assert {outage.resource for outage in incident.outages} == {"db", "vip"}

@@ -32,6 +32,7 @@ def kinds_named_in(path):
                 yield from texts(argument, constants)
         elif isinstance(node, ast.Compare) and isinstance(node.left, ast.Attribute) and node.left.attr == "kind":
             if ast.unparse(node.left.value) in (
+                "entry",
                 "reason",
                 "record",
                 "resource",

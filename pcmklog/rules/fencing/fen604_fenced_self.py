@@ -119,7 +119,7 @@ def _report(store: Store, series: Sequence[Entry]) -> Finding:
         until=ended if ended > began else None,
         evidence=(*(event.id for event in events[:MAX_REPEATS]), *sorted(complaints[-MAX_COMPLAINTS:])),
     )
-    if first.kind == OWN_FENCING:
+    if events[0].kind == "fencing.of_us":
         return explain_report(store, finding)
     return _add_disk_loss(store, finding, ended) if events[0].kind == "sbd.rebooting" else finding
 

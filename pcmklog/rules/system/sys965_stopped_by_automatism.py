@@ -23,7 +23,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.divergence.bound_stops import list_bound_stops
 from pcmklog.state.nodes.run_index import has_pacemaker_started
-from pcmklog.state.unexplained import find_automatic_stops
+from pcmklog.state.unexplained import find_automatic_stops, list_outages_of_shutdown
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -56,12 +56,15 @@ def stopped_by_automatism(store: Store) -> Iterator[Finding]:
         )
     for end, stopping in list_bound_stops(store):
         is_job = end.action == "starting"
+        outages = list_outages_of_shutdown(store, end.node, stopping.ts) if stopping.ts is not None else []
         yield Finding(
             end.node,
             f"systemd stopped Pacemaker on {end.node} at {clock(stopping.ts)}, as soon as {end.unit} had "
             f"{'begun' if is_job else 'ended'}.",
             at=stopping.ts,
+            until=max((outage.began for outage in outages), default=None),
             evidence=(stopping.id, end.proof),
+            resources=tuple(dict.fromkeys(outage.resource for outage in outages)),
             severity=None if has_pacemaker_started(store, end.node, stopping.ts) else "error",
             variant="next-unit" if is_job else "bound",
             extra={"place": end.unit},

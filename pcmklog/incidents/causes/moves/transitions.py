@@ -33,6 +33,7 @@ from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store
@@ -161,7 +162,10 @@ def _find_shutdown(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the shutdown of a node that the resource had to leave, as the command for it where there is one."""
     transition = plan.transition
     for node in sorted(transition.stops & plan.nodes):
-        commands = read_typed_commands(store, transition.ts - find_join_s(store), transition.ts + ROUNDING_S, {node})
+        since, run = transition.ts - find_join_s(store), find_last_run(store, node, "controller", transition.ts)
+        if run and run.began is not None:  # An earlier command ended the previous run, and not this one.
+            since = max(since, run.began)
+        commands = read_typed_commands(store, since, transition.ts + ROUNDING_S, {node})
         stops = (one for one in commands if is_command_of_kind(one.subject, "stops_cluster", "reboots"))
         yield from (cite_activity(one, "trigger", "inferred") for one in stops)
         yield ShutdownRequested(role="trigger", **cite("logged", transition.event, transition.ts, node))
