@@ -166,11 +166,20 @@ LOSS_DETECTION_S = 120.0
 QUORUM_LOSS_STOPS_S = 15.0
 """A partition that has lost quorum usually stops its resources within this time."""
 
+MIN_ISOLATION_S = 15.0
+"""Two nodes that have both run for this long without finding each other probably cannot communicate."""
+
 PEER_DISCOVERY_S = 30.0
 """A Corosync that can reach its peers has joined them within this time.  knet needs some pings to bring a link up."""
 
+QUORUM_WAIT_S = 20.0
+"""A starting node normally waits up to this long for quorum, because its peers do not all start at once."""
+
 ELECTION_S = 30.0
 """A starting cluster has a DC within this time, because `dc-deadtime` is 20 seconds by default."""
+
+DC_HANDOVER_S = 5.0
+"""Two nodes can both act as the DC for this long, or neither, while an election among running nodes settles."""
 
 JOIN_S = 120.0
 """A starting node is part of a transition within this time, which includes the wait for a DC."""
@@ -250,6 +259,9 @@ SAME_ATTEMPT_S = 2.0
 SAME_INCIDENT_S = 30.0
 """Faults of the same nodes that are at most this far apart belong to one incident."""
 
+LINK_EPISODE_S = 15.0
+"""Losses of the token or of links that follow each other within this time result from one fault of the network."""
+
 BURST_GAP_S = 60.0
 """A longer pause ends a burst, in which one fault is logged again and again."""
 
@@ -263,6 +275,9 @@ RETRY_GAP_S = 900.0
 """A longer pause ends a series of attempts to start or join, which an administrator may repeat manually."""
 
 # Searches in the logs
+
+LATE_LOG_START_S = 300.0
+"""A node's log can begin this much later than the others without lacking anything, because an idle node is silent."""
 
 LAST_MOMENTS_S = 10.0
 """The lines from this long before a node's end show what the node was doing when it ended."""

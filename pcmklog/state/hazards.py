@@ -5,7 +5,7 @@ from itertools import pairwise
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import MIN_ISOLATION_S, SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.config.config_files import is_address
@@ -13,7 +13,6 @@ from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_fencings
-from pcmklog.state.membership.isolation import MIN_ISOLATION_S
 from pcmklog.state.membership.majority import find_sides, list_majority_facts
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states

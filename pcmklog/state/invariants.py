@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import require_time
-from pcmklog.common.windows import MEMBER_LIST_DELAY_S, SAME_LOSS_S, TRAILING_LINES_S
+from pcmklog.common.windows import DC_HANDOVER_S, MEMBER_LIST_DELAY_S, SAME_LOSS_S, TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
@@ -21,7 +21,6 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 UNNAMED = compile_lazily(r"(^|, )node \d")
-DC_HANDOVER_S = 5.0  # seconds in which one of two DCs may give way
 COROSYNC_LOSS_S = 15.0  # seconds in which Pacemaker's daemons find out that Corosync is gone
 
 # Which of the fenced nodes ran a resource before they came back: hardly any, so that only theirs are read.

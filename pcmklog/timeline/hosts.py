@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from math import isfinite
 
+from pcmklog.common.windows import MIN_JUMP_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
@@ -14,7 +15,6 @@ from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.self_resets import list_self_resets
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
-MIN_JUMP_S = 1.0
 SAME_JUMP_S = 120.0  # within which the time daemon's line and the comparison of the clocks show one jump
 
 

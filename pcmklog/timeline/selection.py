@@ -3,13 +3,13 @@
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.timeline.entry import Entry, load_kinds
 
 MAX_CYCLE = 12  # entries
 MIN_CYCLES = 3  # of several entries; a single entry is folded from its first repeat on
 MIN_MILESTONE_CYCLES = 5  # fewer outages or fencings each keep their own rows
 SIDE_EFFECTS = ("software", "membership")  # the subjects of the entries that do not end a loop
-SLACK_S = 2.0
 RESPAWN_KINDS = ("daemon-exited", "daemon-killed", "daemon-failed", "daemon-respawned")
 MAX_RESPAWN_PAUSE_S = 10.0  # between two entries of daemons that fail in turn
 
@@ -91,7 +91,7 @@ def _follow_loop(entries: Sequence[Entry], keys: Sequence[Hashable], rounds: ran
     cycle, last, count = keys[rounds.start : rounds.start + length], rounds[-1], 0
     for place in range(rounds.stop, len(entries)):
         entry = entries[place]
-        if entry.ts - entries[last].ts > 2 * pause_s + SLACK_S or place - last > MAX_CYCLE:
+        if entry.ts - entries[last].ts > 2 * pause_s + SAME_MOMENT_S or place - last > MAX_CYCLE:
             return
         if keys[place] == cycle[count % length]:
             last, count = place, count + 1

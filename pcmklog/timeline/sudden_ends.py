@@ -2,6 +2,7 @@
 
 from math import inf
 
+from pcmklog.common.windows import FENCING_RESULT_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.state.fencing.races import find_crossing_request
@@ -13,9 +14,6 @@ from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
-
-SLACK_S = 2.0
-RESULT_S = 180.0  # from the reset of a node to the result of its fencing, for which SBD waits out a timeout
 
 
 @once
@@ -39,7 +37,7 @@ def list_sudden_ends(store: Store) -> list[Entry]:
 
 def _cite_next_boot(entry: Entry, boots: TimeIndex) -> Entry:
     """Return an end whose last line is the node's next boot, if the logs have one.  No shutdown precedes that boot."""
-    boot = boots.after(entry.node or "", entry.ts - SLACK_S)
+    boot = boots.after(entry.node or "", entry.ts - SAME_MOMENT_S)
     if boot is None:
         return entry
     return entry._replace(proofs=(*(proof for proof in entry.proofs if proof != boot.id), boot.id))
@@ -60,7 +58,7 @@ def _is_ended_by_fencing(node: str, onset: Onset, fencings: TimeIndex) -> bool:
     """Return whether a logged fencing operation explains an end.  After a fencing race, one result may be missing."""
     earliest = coalesce(onset.earliest, onset.ts)
     if onset.sign == "fencing":
-        return fencings.has(node, earliest, onset.latest + RESULT_S)
+        return fencings.has(node, earliest, onset.latest + FENCING_RESULT_S)
     return onset.basis != "seen" and fencings.has(node, earliest, onset.latest)
 
 
@@ -82,7 +80,7 @@ def _make_silence(store: Store, loss: NodeLoss, onset: Onset, boots: TimeIndex, 
     if onset.sign not in ("no response", "noticed") or loss.silent_by is None or loss.last_line is None:
         return None
     boot = boots.after(loss.node, loss.last_line)
-    if boot is None or loss.last_line > loss.silent_by + SLACK_S:
+    if boot is None or loss.last_line > loss.silent_by + SAME_MOMENT_S:
         return None
     earliest = max(coalesce(onset.earliest, -inf), loss.last_line)
     bounds = Bounds(earliest, max(earliest, min(loss.silent_by, boot.ts)))

@@ -26,6 +26,7 @@ from collections.abc import Iterator
 from itertools import combinations
 from math import inf
 
+from pcmklog.common.windows import MIN_ISOLATION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row, sort_rows
 from pcmklog.model import Event, Finding
@@ -38,7 +39,6 @@ from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
-LEAST = 15.0  # seconds both ran
 ROUNDS = 4  # times that a node gathers members without a membership
 FORMED = ("totem.membership_formed", "clm.membership_changed", "quorum.members", "corosync.synced")
 SHARED = """
@@ -158,7 +158,7 @@ def _lonely(store: Store, runs: list[Row]) -> tuple[list[str], float, float] | N
     spans = [
         (max(a.began, b.began), min(a.ended, b.ended), a.node, b.node)
         for a, b in combinations(runs, 2)
-        if a.node != b.node and min(a.ended, b.ended) - max(a.began, b.began) >= LEAST
+        if a.node != b.node and min(a.ended, b.ended) - max(a.began, b.began) >= MIN_ISOLATION_S
     ]
     if not spans:
         return None

@@ -3,7 +3,7 @@
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import MIN_ISOLATION_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.nodes.absences import read_absences
@@ -12,8 +12,6 @@ from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
-
-MIN_ISOLATION_S = 15.0  # in which two running nodes that can talk have found each other
 
 
 class Isolation(NamedTuple):

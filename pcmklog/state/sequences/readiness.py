@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from math import inf
 from pathlib import PurePosixPath
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import QUORUM_WAIT_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.parsers import daemons
@@ -19,7 +19,6 @@ from pcmklog.state.sequences.start_failure import COROSYNC, ENDINGS, FailureKind
 from pcmklog.store import Query, Store, once
 
 PACEMAKER_WAIT_S = 30.0  # for so long Corosync may run alone, between two commands
-QUORUM_WAIT_S = 20.0  # for so long a node may wait for its peers
 WITH_PACEMAKERD = ("plugin-v1", "cman", "corosync")
 PACEMAKER_ROLES = (MCP, *daemons.PACEMAKER_CHILDREN)
 HAS_QUORUM = ("quorum.gained", "quorum.retained")

@@ -3,7 +3,14 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.common.windows import LONGEST_SHUTDOWN_S, LONGEST_STARTUP_S, REPORT_RESOLUTION_S, ROUNDING_S
+from pcmklog.common.windows import (
+    LATE_LOG_START_S,
+    LONGEST_SHUTDOWN_S,
+    LONGEST_STARTUP_S,
+    QUICK_REBOOT_S,
+    REPORT_RESOLUTION_S,
+    ROUNDING_S,
+)
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.database.stamps import load_event_times
@@ -16,8 +23,6 @@ from pcmklog.timeline.phases.daemons import cite_any_daemon, list_machine_pauses
 from pcmklog.timeline.phases.lookup import find_extent, find_near_entry, find_next_entry, list_entries, list_logged
 from pcmklog.timeline.phases.model import Frame, Phase
 
-BOOT_SIGNS_S = 30.0  # by which two signs of one boot may differ
-LATE_LOG_START_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
 LAST_EVENT = "select max(id) as id from event where node = ? and ts = ?"
 
 
@@ -31,7 +36,7 @@ def list_host_phases(store: Store, node: str, frame: Frame, resets: Sequence[Fra
     yield Phase("no-messages", *find_extent(store), None, node)
     yield from (Phase("running", *span, None, node) for span in _list_running(store, node))
     for boot in boots:
-        is_after_reset = any(reset.since <= boot.began <= reset.until + BOOT_SIGNS_S for reset in resets)
+        is_after_reset = any(reset.since <= boot.began <= reset.until + QUICK_REBOOT_S for reset in resets)
         if not is_after_reset and (last := _find_last_message(store, node, boot.began)) is not None:
             yield Phase("no-messages", last, boot.began, None, node)
     yield from (Phase("no-messages", *reset, None, node) for reset in resets)
@@ -87,7 +92,7 @@ def _find_last_message(store: Store, node: str, booted: float) -> float | None:
 
 def _end_with_boot(reset: Frame, boots: Sequence[Phase]) -> Frame:
     """Return the time after an unclean end up to the entry of the boot, which a finding may date by another line."""
-    following = (boot.began for boot in boots if reset.since <= boot.began <= reset.until + BOOT_SIGNS_S)
+    following = (boot.began for boot in boots if reset.since <= boot.began <= reset.until + QUICK_REBOOT_S)
     return Frame(reset.since, next(following, reset.until))
 
 
@@ -99,7 +104,7 @@ def _list_boots(store: Store, node: str, frame: Frame) -> list[Phase]:
     for place, entry in enumerate(entries):
         limit = min([entry.ts + LONGEST_STARTUP_S, *(later.ts for later in entries[place + 1 : place + 2])])
         spans = list_boot_spans(store, node, entry.ts, limit)
-        ended = next((span.ended for span in spans if span.is_exact and span.began <= entry.ts + BOOT_SIGNS_S), None)
+        ended = next((span.ended for span in spans if span.is_exact and span.began <= entry.ts + QUICK_REBOOT_S), None)
         if ended is None or _spans_shutdown(store, node, Frame(entry.ts, ended)):
             boots.append(Phase("booted", entry.ts, entry.ts, entry.proofs[0], node))
         else:
@@ -110,7 +115,7 @@ def _list_boots(store: Store, node: str, frame: Frame) -> list[Phase]:
 def _spans_shutdown(store: Store, node: str, boot: Frame) -> bool:
     """Return whether the duration that systemd logged cannot be that of this boot, as in a container."""
     return any(
-        shutdown.began < boot.since + ROUNDING_S < shutdown.until - BOOT_SIGNS_S < boot.until
+        shutdown.began < boot.since + ROUNDING_S < shutdown.until - QUICK_REBOOT_S < boot.until
         for shutdown in list_host_shutdowns(store, node)
     )
 
