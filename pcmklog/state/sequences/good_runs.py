@@ -63,14 +63,7 @@ def choose_comparisons(
     `marked` are the ids of the sequences that findings show to be faulty.  Among the first few good sequences, one
     that `is_preferred` is the best.
     """
-    others = [
-        other
-        for other in list_sequences(store)
-        if other.id != sequence.id
-        and other.kind == sequence.kind
-        and (other.stack == "remote") == (sequence.stack == "remote")
-        and (peers is None or other.node == sequence.node or other.node in peers)
-    ]
+    others = [other for other in list_sequences(store) if _is_comparable(other, sequence, peers)]
     ranked = sorted(others, key=lambda other: _rank_comparison(other, sequence))
 
     def has_gone_well(other: SequenceRecord) -> bool:
@@ -87,6 +80,12 @@ def choose_comparisons(
     later = (other for other in own if other.began > sequence.began and sequence.layers in other.layers)
     following = next(filter(has_gone_well, later), best)
     return Comparisons([best] if following == best else [best, following], None, attempts)
+
+
+def _is_comparable(other: SequenceRecord, sequence: SequenceRecord, peers: Collection[str] | None) -> bool:
+    is_in_cluster = peers is None or other.node == sequence.node or other.node in peers
+    runs_same_daemons = (other.stack == "remote") == (sequence.stack == "remote")
+    return other.id != sequence.id and other.kind == sequence.kind and runs_same_daemons and is_in_cluster
 
 
 def _rank_comparison(other: SequenceRecord, sequence: SequenceRecord) -> tuple[bool, bool, bool, bool, float]:

@@ -60,12 +60,7 @@ class StepTables:
         self, sequence: SequenceRecord, incident: IncidentReport | None = None, others: Sequence[SequenceRecord] = ()
     ) -> StepTable:
         """Return a sequence next to its comparisons, or next to `others`.  An `incident` adds its proven cause."""
-        if others:
-            compared, attempts = [*others], []
-        else:
-            chosen = self.choose_comparisons(sequence)
-            compared = [*filter(None, (*chosen.good, chosen.fallback))]
-            attempts = sorted(chosen.attempts, key=lambda one: abs(one.began - sequence.began))[:MAX_ATTEMPTS]
+        compared, attempts = ([*others], []) if others else self._choose_columns(sequence)
         operations = subjects.list_failed_operations(self.store, sequence, incident.root if incident else None)
         main = self._fill(sequence, operations, is_faulty=self.is_faulty(sequence) or bool(incident), is_main=True)
         columns = [
@@ -75,9 +70,26 @@ class StepTables:
         ]
         if not main.is_faulty:
             return self._lay_out(columns, [subjects.name_operation(one) for one in operations])
+        return self._explain_failure(columns, operations, compared, incident)
+
+    def _choose_columns(self, sequence: SequenceRecord) -> tuple[list[SequenceRecord], list[SequenceRecord]]:
+        """Return the sequences that went better, and the nearest of the other failed attempts."""
+        chosen = self.choose_comparisons(sequence)
+        attempts = sorted(chosen.attempts, key=lambda attempt: abs(attempt.began - sequence.began))
+        return [*filter(None, (*chosen.good, chosen.fallback))], attempts[:MAX_ATTEMPTS]
+
+    def _explain_failure(
+        self,
+        columns: Sequence[Column],
+        operations: Sequence[subjects.Operation],
+        compared: Sequence[SequenceRecord],
+        incident: IncidentReport | None,
+    ) -> StepTable:
+        """Return the table for a faulty first column, with rows for its failed operations and the relevant units."""
+        main = columns[0]
         self._link_findings(main, operations)
         failure = self._find_failure(main, operations)
-        units = select_units(self.store, sequence, compared, failure, incident)
+        units = select_units(self.store, main.sequence, compared, failure, incident)
         if not operations:  # the cluster software needs few units, so the most relevant one is enough
             starting = [unit for unit in units if unit.overlap == "starting"]
             units = [unit for unit in units if unit.is_cause] or starting[:1]
