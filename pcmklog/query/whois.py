@@ -13,8 +13,8 @@ from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
-from pcmklog.report.narrative.impact import spell_begin
 from pcmklog.report.narrative.lengths import spell_outage, spell_total
+from pcmklog.report.narrative.outage_sentences import spell_begin
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence

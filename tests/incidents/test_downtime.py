@@ -40,8 +40,8 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
     report = analyze(*LOST, *start_shop(326, "n2"), *boot(340), *join(350, "d"))
     assert texts(report) == [
         (
-            "shop (db, vip) was unavailable for about 28 s, from about 10:05:00, when n1 stopped responding, "
-            "to 10:05:28 (4 s if only Corosync hung); recovered on n2."
+            "Resource group shop was down for 4 to 28 seconds, until 10:05:28. "
+            "The outage began between 10:05:00 and 10:05:24. The service then ran on n2."
         )
     ]
     (row,) = report["impact"]
@@ -54,7 +54,7 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
     absence = [row["at"][11:19] for row in rows if re.search("lost this node|rejoined", row["text"])]
     assert absence == ["10:05:22", "10:05:50"]
     assert report["present"]["nodes"][0]["booted"][11:19] == "10:05:40"
-    assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
+    assert report["present"]["sentences"] == ["shop is running on n2.", "n1 has rejoined the cluster."]
     runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")
     assert [(run["node"], run["ending"]) for run in runs] == [("n1", "node lost"), ("n2", None)]
 
@@ -62,7 +62,7 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
 @pytest.mark.slow
 def test_a_log_of_any_program_that_breaks_off_with_the_token_dates_the_death(analyze):
     report = analyze((300.4, "n1", "shopd[7]: order 17 paid"), *LOST, *start_shop(326, "n2"), *boot(340))
-    assert "for 28 s, from 10:05:00 to 10:05:28" in texts(report)[0]
+    assert "for 28 seconds, from 10:05:00 to 10:05:28" in texts(report)[0]
     assert report["impact"][0]["down_basis"] == "seen"
     assert title(report, "ORD109") == "Node n1 went down uncleanly at 10:05:00."
     assert [(row["state"], row["rejoined"], row["well"]) for row in report["present"]["nodes"]] == [
@@ -73,7 +73,7 @@ def test_a_log_of_any_program_that_breaks_off_with_the_token_dates_the_death(ana
 @pytest.mark.slow
 def test_a_node_that_logged_after_its_loss_served_until_it_was_fenced(analyze):
     report = analyze((318, "n1", "shopd[7]: order 17 paid"), *LOST, *start_shop(326, "n2"))
-    assert "for 5.5 s, from 10:05:22, when n1 was fenced, to 10:05:28" in texts(report)[0]
+    assert "for 6 seconds, from 10:05:22 to 10:05:28" in texts(report)[0]
 
 
 @pytest.mark.slow
@@ -81,8 +81,8 @@ def test_a_service_that_a_cut_off_node_stopped_may_have_been_unreachable_since_t
     timeout = (310, "n1", LOST[0][2])
     report = analyze(timeout, *LOST, *stop(322.2, "n1", "vip")[:1], *start_shop(326, "n2"))
     assert texts(report)[0].endswith(
-        "for 6 to 28 s, until 10:05:28 (the cluster stopped it at 10:05:22; "
-        "it may have been unreachable since 10:05:00, when n1 was cut off); recovered on n2."
+        "for 6 to 28 seconds, until 10:05:28. The service may have been unreachable since 10:05:00, "
+        "when n1 was cut off. The service then ran on n2."
     )
 
 
@@ -90,10 +90,8 @@ def test_a_service_that_a_cut_off_node_stopped_may_have_been_unreachable_since_t
 def test_the_scheduler_tells_what_ran_on_a_node_without_logs(analyze):
     plan = (322.2, "n2", "pacemaker-schedulerd[64]:  notice: Actions: Stop  db  ( n1 )  due to node availability")
     report = analyze(*LOST, plan, nodes=("n2",))
-    assert texts(report) == [
-        "db has been unavailable since about 10:05:00, when n1 stopped responding; no later start in this log."
-    ]
-    assert report["present"]["sentences"] == ["db is not running.", "n1 has not rejoined the cluster in these logs."]
+    assert texts(report) == ["Resource db went down between 10:05:00 and 10:05:24. The logs do not show a later start."]
+    assert report["present"]["sentences"] == ["db is not running.", "n1 has not rejoined the cluster."]
 
 
 @pytest.mark.slow
@@ -101,8 +99,8 @@ def test_a_failed_monitor_bounds_the_begin_by_its_interval(analyze):
     report = analyze((85, "n1", "sshd[3]: Received signal 15; terminating."), *FAILED)
     assert texts(report) == [
         (
-            "shop (db, vip) was unavailable for 10 to 30 s, until 10:01:50 (it went down between 10:01:20 and "
-            "10:01:40); recovered on n1."
+            "Resource group shop was down for 10 to 30 seconds, until 10:01:50. "
+            "The outage began between 10:01:20 and 10:01:40. The service then ran on n1."
         )
     ]
 
@@ -121,14 +119,14 @@ def test_the_last_words_of_a_service_date_the_begin(analyze, said):
         (81, "n1", f"runuser[90]: pam_unix(runuser:session): session {x} for user mysql") for x in ("opened", "closed")
     ]
     report = analyze(*monitor, (86.5, "n1", said), *FAILED)
-    assert "for 24 s, from 10:01:26 to 10:01:50" in texts(report)[0]
+    assert "for 24 seconds, from 10:01:26 to 10:01:50" in texts(report)[0]
 
 
 @pytest.mark.slow
 def test_whole_seconds_give_no_tenths(analyze):
     failed = [*stop(100, "n1", "vip", 0), result(100, "n2", "start", "vip", 1), result(100, "n1", "start", "vip")]
     assert texts(analyze(*failed, digits=0)) == [
-        "vip was unavailable for about a second or less at 10:01:40; recovered on n1."
+        "Resource vip was down for less than a second at 10:01:40. The service then ran on n1."
     ]
 
 
@@ -140,10 +138,12 @@ def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_no
         corosync(320.6, "n2", "[QUORUM] Members[1]: 2"),
     ]
     report = analyze(*stops, *fence(302, 18), *boot(310), *join(319, "d"), *rejected, *start_shop(322, "n2"))
-    assert texts(report) == ["shop (vip, db) was unavailable for 44 s, from 10:04:40 to 10:05:24; recovered on n2."]
+    assert texts(report) == [
+        "Resource group shop was down for 44 seconds, from 10:04:40 to 10:05:24. The service then ran on n2."
+    ]
     assert report["impact"][0]["parts_text"] == "Stop 21 s, fencing 19 s, restart 4.0 s."
     assert report["present"]["sentences"][1] == (
-        "n1 booted at 10:05:10, before the fencing was confirmed, and is out of the cluster when these logs end."
+        "n1 booted before the fencing was confirmed, and is out of the cluster."
     )
     (whole,) = (row for row in report["incidents"][0]["services"] if row["resource"] == "shop")
     assert whole["members"] == ["vip", "db"]
@@ -153,13 +153,13 @@ def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_no
 def test_a_later_move_is_no_impact_but_the_present_state(analyze):
     report = analyze(*FAILED, *stop(200, "n1", "vip"), *stop(201, "n1", "db"), *start_shop(203, "n2"))
     assert [row["to"] for row in report["impact"]] == ["n1"]
-    assert report["present"]["sentences"] == ["shop runs on n2."]
+    assert report["present"]["sentences"] == ["shop is running on n2."]
 
 
 def test_a_later_stop_on_request_is_no_fault(analyze):
     report = analyze(*FAILED, *stop(200, "n1", "vip"), *stop(201, "n1", "db"))
     assert [(row["text"], row["well"]) for row in report["present"]["services"]] == [
-        ("shop was stopped on request.", True)
+        ("shop has been stopped cleanly.", True)
     ]
 
 
@@ -171,13 +171,13 @@ def cancel(at, rsc):
 
 @pytest.mark.slow
 def test_the_first_monitor_after_maintenance_bounds_the_begin_by_the_pause(analyze):
-    assert "(it went down between 10:00:20 and 10:01:40)" in texts(analyze(cancel(40, "db"), *FAILED))[0]
+    assert "began between 10:00:20 and 10:01:40" in texts(analyze(cancel(40, "db"), *FAILED))[0]
 
 
 @pytest.mark.slow
 def test_a_unit_that_dies_in_maintenance_is_down_and_a_wait_is_no_restart():
     report = sample_report(SAMPLES / "outages" / "three-silent-outages.tar.xz")
-    assert any("has been unavailable since 21:23:26" in text for text in texts(report))
+    assert any("went down at 21:23:26" in text for text in texts(report))
     assert any(part["name"] == "idle" for row in report["impact"] for part in row["parts"])
 
 
@@ -186,8 +186,8 @@ def test_a_resource_that_was_removed_is_not_down(analyze):
     status = "Cluster Summary:\n  * Last updated: Mon Nov  2 10:08:00 2026\nFull List of Resources:\n"
     status += "  * db\t(ocf:heartbeat:mysql):\t Started n1\n"
     report = analyze(result(50, "n1", "start", "old", 1), more={"n2/crm_mon.txt": status})
-    assert texts(report) == ["old was unavailable from 10:00:50; later removed from the configuration."]
-    assert report["present"]["sentences"] == ["old was removed from the configuration."]
+    assert texts(report) == ["Resource old went down at 10:00:50 and was removed from the configuration."]
+    assert report["present"]["sentences"] == ["old has been removed from the configuration."]
 
 
 @pytest.mark.slow
@@ -246,4 +246,4 @@ def test_a_monitor_that_was_cancelled_is_no_pause_of_another(analyze):
 @pytest.mark.slow
 def test_a_service_whose_start_failed_on_a_node_did_not_recover_there_when_that_was_fenced():
     (text,) = texts(sample_report(SAMPLES / "outages/fenced-in-turn.tar.xz"))
-    assert "has been unavailable since some time between 18:16:29 and 18:16:34" in text
+    assert "went down between 18:16:29 and 18:16:34" in text

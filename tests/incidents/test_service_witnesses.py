@@ -92,17 +92,19 @@ def test_a_service_does_not_run_on_where_the_log_has_ended(analyze):
 
 def test_a_node_without_logs_may_have_taken_over(analyze):
     (text,) = texts(analyze(*LEFT_N1, nodes=("n1",)))
-    assert text.startswith("shop (db, vip) went down at some time between 10:01:20 and 10:01:40; whether n2 took over")
+    assert text.startswith("Resource group shop went down between 10:01:20 and 10:01:40.")
+    assert text.endswith("The logs do not show whether another node took over.")
 
 
 def test_a_long_wait_beside_a_node_without_logs_is_only_a_limit(analyze):
     (text,) = texts(analyze(*LEFT_N1, *start_shop(400, "n1"), nodes=("n1",)))
-    assert "to 10:06:42 at the latest" in text
+    assert "until 10:06:42 at the latest" in text
 
 
 def test_the_status_in_the_cib_ends_an_outage(analyze):
     (text,) = texts(analyze(*LEFT_N1, nodes=("n1",), more={"n2/cib.xml": make_cib("n2", 108)}))
-    assert text.endswith("to 10:01:50 at the latest; recovered on n2.")
+    assert "until 10:01:50 at the latest." in text
+    assert text.endswith("then ran on n2.")
 
 
 def test_the_logged_changes_of_the_cib_show_the_start_on_a_peer(analyze):
@@ -119,8 +121,8 @@ def test_the_logged_changes_of_the_cib_show_the_start_on_a_peer(analyze):
         )
     )
     (text,) = texts(analyze(*LEFT_N1, nodes=("n1",), more={"n1/pacemaker.log": log}))
-    assert "for 10 to 30 s, until 10:01:50" in text
-    assert text.endswith("recovered on n2.")
+    assert "for 10 to 30 seconds, until 10:01:50" in text
+    assert text.endswith("then ran on n2.")
 
 
 def test_no_downtime_is_not_claimed_for_a_node_without_logs(analyze):
@@ -134,8 +136,9 @@ def test_no_downtime_is_not_claimed_for_a_node_without_logs(analyze):
 
 def test_without_a_cib_what_waits_for_a_failed_resource_is_part_of_its_outage(analyze):
     lines = *stop(60, "n1", "vip", 39), *stop(99.5, "n1", "db"), result(102, "n2", "start", "db", 1)
-    (text,) = texts(analyze(*lines, *start_shop(108, "n1"), more={"n2/cib.xml": ""}))
-    assert text.startswith("vip (with db) was unavailable for 50 s")
+    (row,) = analyze(*lines, *start_shop(108, "n1"), more={"n2/cib.xml": ""})["impact"]
+    assert "vip was down for 50 seconds" in row["text"]
+    assert sorted(row["resources"]) == ["db", "vip"]
 
 
 BY_HAND = "sudo[7]:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysqladmin shutdown"
@@ -154,7 +157,7 @@ def test_a_service_that_was_stopped_in_maintenance_does_not_run(analyze, said, n
     cib = make_cib("n1", 10, '<nvpair id="m" name="maintenance-mode" value="true"/>')
     report = analyze(*((200 + place, "n1", text) for place, text in enumerate(said)), more={"n2/cib.xml": cib})
     assert get_service(report)["nodes"] == nodes
-    assert any("has been unavailable since 10:03:20" in text for text in texts(report)) == (not nodes)
+    assert any("went down at 10:03:20" in text for text in texts(report)) == (not nodes)
 
 
 def test_a_run_ends_with_the_command_that_stopped_the_service(analyze):
@@ -166,10 +169,10 @@ def test_a_run_ends_with_the_command_that_stopped_the_service(analyze):
 @pytest.mark.parametrize(
     ("times", "expected"),
     [
-        (range(15, 280, 3), "was unavailable for 17 to 20 s, until 10:05:00, while n1 was paused."),
+        (range(15, 280, 3), "was unresponsive for 17 to 20 seconds, until 10:05:00. Node n1 was paused."),
         (
             [*range(15, 80), *range(80, 280, 40)],
-            "may have been unavailable for up to 20 s, until 10:05:00, while Corosync on n1 was",
+            "may have been down for up to 20 seconds, until 10:05:00. Corosync on n1 was",
         ),
         (range(15, 300, 3), None),
     ],
@@ -237,7 +240,7 @@ def test_a_node_that_returns_from_its_own_partition_with_the_service_kept_it_run
 
 def test_nothing_but_a_fencing_or_a_boot_shows_that_a_silent_node_ended_its_service(analyze):
     (text,) = texts(analyze(*TAKEN_OVER, nodes=("n2",)))
-    assert "(perhaps not at all if n1 ran on)" in text
+    assert "If n1 kept running, the service may not have been down at all." in text
 
 
 @pytest.mark.slow

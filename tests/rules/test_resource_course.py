@@ -64,7 +64,7 @@ def test_the_recovery_of_a_declared_failure_is_its_outage(tmp_path):
     logs = [started(30, "node1"), failed(100, task="asyncmon", result="Error occurred (Simulated failure)")]
     logs += [daemon(101, "controld", "Requesting local execution of stop operation for vip on node1")]
     found = report(tmp_path, [*logs, started(102, "node1", "stop"), started(105, "node1")])
-    assert "vip was unavailable for 4.0 s" in found["impact"][0]["text"]
+    assert "vip was down for 4 seconds" in found["impact"][0]["text"]
 
 
 RECOVERED = [started(30, "node1"), failed(100), started(100.2, "node1", "stop"), started(101, "node1")]
@@ -81,7 +81,7 @@ DELETIONS = {
 def test_a_deleted_resource_is_not_unavailable(tmp_path, deletion, later):
     found = report(tmp_path, [*RECOVERED, *deletion, started(103.1, "node1", "stop"), *later])
     (outage,) = found["impact"]
-    assert "recovered on node1" in outage["text"]
+    assert "then ran on node1" in outage["text"]
 
 
 @pytest.mark.slow
@@ -97,13 +97,14 @@ def test_the_page_does_not_list_a_deleted_resource_as_unavailable(tmp_path):
 def test_the_outage_of_a_failed_resource_ends_with_its_deletion(tmp_path):
     logs = [*RECOVERED[:3], *diff(200, 5, f"-- {RESOURCES}/primitive[@id='vip']"), started(900, "node2")]
     sentence = report(tmp_path, logs)["impact"][0]["text"]
-    assert sentence.endswith("to 10:03:20; later removed from the configuration.")
+    assert "10:03:20" in sentence
+    assert sentence.endswith("The service was then removed from the configuration.")
 
 
 def test_a_resource_that_was_put_into_a_group_was_not_deleted(tmp_path):
     edits = [f"-- {RESOURCES}/primitive[@id='vip']", f'++ {RESOURCES}:  <group id="g"/>', '++    <primitive id="vip"/>']
     logs = [*RECOVERED[:3], *diff(200, 5, *edits), started(900, "node2")]
-    assert "recovered on node2" in report(tmp_path, logs)["impact"][0]["text"]
+    assert "then ran on node2" in report(tmp_path, logs)["impact"][0]["text"]
 
 
 @pytest.mark.slow

@@ -306,7 +306,7 @@ def test_a_lost_node_may_have_its_last_line_in_the_episode_before(trial):
 
 
 def test_the_latest_end_of_an_outage_is_only_a_limit(trial):
-    trial.outage.update(up=iso(160), text="shop was unavailable until 08:02:40 at the latest; recovered on ash.")
+    trial.outage.update(up=iso(160), text="Resource shop was down, until 08:02:40 at the latest.")
     assert trial.find(Verdict.UNDECIDED) == {(1, Topic.OUTAGE)}
 
 

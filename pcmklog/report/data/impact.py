@@ -9,11 +9,12 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Evidence, Section
 from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.report.data.services import serialize_outage
-from pcmklog.report.narrative.clauses.claims import describe_claim, describe_end_states
+from pcmklog.report.narrative.clauses.claims import describe_claim
 from pcmklog.report.narrative.clauses.outages import MAX_NODES
 from pcmklog.report.narrative.clauses.waits import (
     describe_parts,
 )
+from pcmklog.report.narrative.end_states import describe_end_states
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.left_down import DownService, Fate
 from pcmklog.state.sequences.coverage import find_coverage
@@ -42,7 +43,7 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: 
             "services": [_describe_service(one) for one in states if isinstance(one, ServiceEndState)][:MAX_ROWS],
             "nodes": [_describe_node(one) for one in states if isinstance(one, NodeEndState)],
             "left_down": [*left_down[:MAX_ROWS]],
-            "sentences": [*describe_end_states(states)],
+            "sentences": describe_end_states(states),
         },
     }
 

@@ -3,13 +3,15 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.common.windows import FAILBACK_S
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.impact.stops import Stops, ToldWork, _find_work
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.data.planned_work import write_work_entry
 from pcmklog.report.data.postmortem.types import Entry, WorkEntry, make_entry
-from pcmklog.report.narrative.clauses.outages import describe_outage
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
+from pcmklog.report.narrative.outage_sentences import describe_outage
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.absences import find_absence, read_absences
@@ -92,7 +94,7 @@ def _describe_interruption(row: Row) -> str:
     """Return the sentences on one service.  An outage with any reservation is worded like that of an incident."""
     is_orderly = row.cause == "stopped" and row.role == "started" and not (row.is_partial or row.is_removed)
     if not (is_orderly and row.ended and row.target and row.is_end_seen and has_exact_begin(row)):
-        return describe_outage(row)
+        return describe_outage(ServiceDown(outage=row, **cite("logged", row.began_proof)))
     length = spell_duration(count_seconds(row.began, row.ended))
     period = f"from {clock(row.began)} to {clock(row.ended)}"
     return f"Service {row.resource} was down for {length}, {period}, and then ran on {row.target}."

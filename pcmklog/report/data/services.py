@@ -10,7 +10,7 @@ from pcmklog.incidents.impact.downtime import measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
-from pcmklog.report.narrative.clauses.outages import describe_length
+from pcmklog.report.narrative.lengths import spell_outage
 from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.places import Place, find_places
@@ -117,7 +117,7 @@ def serialize_outage(row: Outage, waits: Sequence[Wait]) -> Section:
         "start_requested": format_iso(row.requested),
         "starting_on": row.starting_on,
         "parts": [{"name": kind, "seconds": seconds} for kind, seconds in totals.items()],
-        "length": describe_length(row),
+        "length": spell_outage(row) or "an unknown time",
     }
 
 

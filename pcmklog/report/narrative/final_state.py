@@ -1,6 +1,6 @@
 """Write the part "State at the end of the logs": what has not recovered, and then the services and the nodes."""
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
@@ -15,6 +15,18 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import lasts_to_end, shows_final_state
+from pcmklog.report.narrative.end_states import (
+    FATES,
+    MAX_CLAUSES,
+    MAX_NAMES,
+    UNCONCERNED,
+    Clause,
+    conjugate,
+    group_clauses,
+    list_affected_services,
+    make_node_clause,
+    name_node_state,
+)
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import compose, join_sentences, list_names, list_prose, make_sentence, say
 from pcmklog.report.narrative.risks import describe_leftovers, keeps_down, list_down_resources
@@ -27,26 +39,10 @@ from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.places import Place
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock
+from pcmklog.words import clock
 
-Clause = tuple[str, str, dict[str, str | Sequence[str]]]
-"""A service or node, the template of its predicate, and the values for that template."""
-MAX_CLAUSES = 6  # on services, and as many on nodes
-MAX_NAMES = 12
 ANY_SETTING = "select 1 from setting limit 1"
 STILL_CONFIGURED = "The problem is not resolved. The configuration in the bundle still has this fault."
-FATES = {
-    "down": "<is> not running",
-    "unpromoted": "<has> no promoted instance",
-    "stopped": "<has> been stopped cleanly",
-    "removed": "<has> been removed from the configuration",
-}
-UNCONCERNED = {
-    "stopped": "<is> no longer running the cluster software",
-    "down": "<is> shut down",
-    "offline": "<is> offline",
-    "pending": "<is> still pending, and <has> not finished joining the cluster",
-}
 
 
 def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
@@ -62,8 +58,8 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
         own for own in _list_service_states(store, services) if own[0] not in named or own[1] != FATES["down"]
     )
     clauses = [
-        *_group_clauses(service_states),
-        *_group_clauses(_list_node_states(store, nodes)),
+        *group_clauses(service_states),
+        *group_clauses(_list_node_states(store, nodes)),
         *_describe_online(store, nodes, may_be_whole=all(map(_leaves_stack_working, reports))),
     ]
     has_outage = any(report.outages for report in reports)
@@ -80,7 +76,7 @@ def describe_unrecovered(store: Store, report: IncidentReport, named_nodes: Cont
     states = sort_end_states(state for state in report.state if not state.is_well)
     nodes = [state for state in states if isinstance(state, NodeEndState) and state.name not in named_nodes]
     doubled = [state for state in states if isinstance(state, ServiceEndState) and state.second_copy_on]
-    clauses = [*_group_clauses(_list_affected_services(doubled)), *_group_clauses(_list_affected_nodes(nodes))]
+    clauses = [*group_clauses(list_affected_services(doubled)), *group_clauses(_list_affected_nodes(nodes))]
     return join_sentences(_join_clauses(clauses))
 
 
@@ -200,7 +196,7 @@ def _judge_unfinished(
         if _are_only_blocked(services, down):
             return "open", ["The problem is not resolved."]
         if all(row.role == "started" and not row.is_partial for row in unfinished if row.resource in lasting):
-            return "down", say("`<names>` <is> still down", _conjugate(lasting), names=lasting)
+            return "down", say("`<names>` <is> still down", conjugate(lasting), names=lasting)
         return "down", say(f"{outage} is not over", names=lasting)
     running = {name for state in services if state.is_well for name in state.resources}
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
@@ -246,31 +242,12 @@ def _is_seen_recovered(report: IncidentReport) -> bool:
     return all(state.is_well for state in report.state)
 
 
-def _group_clauses(states: Iterable[Clause]) -> Iterator[Prose]:
-    """Yield one clause for all names that have the same template and values."""
-    alike: dict[str, tuple[str, dict[str, str | Sequence[str]], list[str]]] = {}
-    for name, template, values in states:
-        alike.setdefault(repr((template, values)), (template, values, []))[2].append(name)
-    groups = [*alike.values()]
-    for template, values, names in groups[:MAX_CLAUSES]:
-        if names == [NOBODY]:
-            yield compose(f"this node {template}", values | _conjugate(names))
-            continue
-        yield compose(f"<names> {template}", values | _conjugate(names), names=list_names(names, MAX_NAMES))
-    if rest := [name for _, _, names in groups[MAX_CLAUSES:] for name in names]:
-        yield compose("the JSON report has the state of `<names>`", names=rest)
-
-
-def _conjugate(names: Sequence[str]) -> dict[str, str]:
-    return {"is": "are", "has": "have"} if len(set(names)) > 1 else {"is": "is", "has": "has"}
-
-
 def _list_service_states(store: Store, states: Sequence[ServiceEndState]) -> Iterator[Clause]:
     covered = {name for state in states for name in state.resources}
     for service in list_down_services(store):
         if service.fate in FATES and covered.isdisjoint(service.resources):
             yield service.name, FATES[service.fate], {}
-    yield from _list_affected_services([_name_by_group(store, state) for state in states])
+    yield from list_affected_services([_name_by_group(store, state) for state in states])
     if not states and not is_excerpt(store):
         yield from _list_running_services(store)
 
@@ -304,24 +281,6 @@ def _list_running_services(store: Store) -> Iterator[Clause]:
             yield name, "<is> running on `<nodes>`", {"nodes": place.nodes}
 
 
-def _list_affected_services(states: Sequence[ServiceEndState]) -> Iterator[Clause]:
-    for state in states:
-        place = state.place
-        values: dict[str, str | Sequence[str]] = {"nodes": place.nodes, "promoted": place.promoted}
-        if state.may_run_on:
-            yield state.name, "<is> blocked and possibly still running on `<node>`", {"node": state.may_run_on}
-        elif state.second_copy_on:
-            template = "<is> running on `<nodes>` and possibly also on `<node>`"
-            yield state.name, template, values | {"node": state.second_copy_on}
-        elif place.promoted:
-            yield state.name, "<is> promoted on `<promoted>`", {"promoted": place.promoted}
-        elif place.nodes:
-            role = " without a promoted instance" if place.state == "unpromoted" else ""
-            yield state.name, f"<is> running on `<nodes>`{role}", values
-        elif place.state in FATES:
-            yield state.name, FATES[place.state], {}
-
-
 def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[Clause]:
     yield from _list_affected_nodes(states)
     if is_excerpt(store):
@@ -339,37 +298,12 @@ def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[
 
 def _list_affected_nodes(states: Sequence[NodeEndState]) -> Iterator[Clause]:
     for claim in states:
-        if not claim.is_premature and (template := _name_node_state(claim)):
-            yield claim.name, template, {"daemon": claim.state.lacks} if "<daemon>" in template else {}
-
-
-def _name_node_state(claim: NodeEndState) -> str:
-    """Return the predicate for a node that an incident hit; nothing if it is an ordinary member again."""
-    state = claim.state
-    if state.state == "broken pacemaker":
-        return "<is> running without `<daemon>`" if state.lacks else "<is> running Corosync but no working Pacemaker"
-    if state.state == "no corosync" or (claim.has_failed and state.state == "stopped"):
-        return "<is> not running Corosync"
-    if state.state == "no pacemaker":
-        return "<is> running Corosync but not Pacemaker"
-    absence = state.absence
-    if state.state == "booted" and absence and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf):
-        return "booted before the fencing was confirmed, and <is> out of the cluster"
-    if state.is_waiting:
-        return "<is> waiting for the other nodes without quorum"
-    return {
-        "member": "<has> rejoined with Corosync, although the logs do not show Pacemaker working there"
-        if state.is_pacemaker_unseen
-        else "",
-        "booted": "<has> booted but <has> not rejoined the cluster",
-        "separated": "<is> running but <has> not rejoined the other nodes",
-        "stopped": UNCONCERNED["stopped"],
-        "down": "<has> not rejoined the cluster",
-    }.get(state.state, "")
+        if not claim.is_premature and name_node_state(claim):
+            yield make_node_clause(claim)
 
 
 def _is_member(node: str, states: Sequence[NodeEndState]) -> bool:
-    return not any(claim.name == node and (claim.is_premature or _name_node_state(claim)) for claim in states)
+    return not any(claim.name == node and (claim.is_premature or name_node_state(claim)) for claim in states)
 
 
 def _leaves_stack_working(report: IncidentReport) -> bool:
@@ -387,7 +321,7 @@ def _describe_online(store: Store, states: Sequence[NodeEndState], *, may_be_who
     if len(online) == len(final.nodes) > 1 and may_be_whole and not (is_excerpt(store) or standby):
         yield ["both nodes are online" if len(online) == 2 else f"all {len(online)} nodes are online"]
     elif back := [claim.name for claim in states if _is_member(claim.name, states) and claim.name not in standby]:
-        yield compose("`<nodes>` <has> rejoined the cluster", _conjugate(back), nodes=back)
+        yield compose("`<nodes>` <has> rejoined the cluster", conjugate(back), nodes=back)
 
 
 def _list_remarks(store: Store, nodes: Sequence[NodeEndState]) -> Iterator[Prose]:

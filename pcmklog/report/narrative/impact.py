@@ -1,9 +1,8 @@
 """Write the part "Impact": what was down and for how long, and whether a node was fenced."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
-from pcmklog.common.times import find_latest, is_after, unknown_first
+from pcmklog.common.times import is_after, unknown_first
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.observed import (
@@ -23,17 +22,25 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.interruptions import describe_fencings
 from pcmklog.report.narrative.laws import Assertion, NodeCameBack, OutageHasRows, ServiceCameBack, Statement, settle
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_total
-from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
+from pcmklog.report.narrative.outage_sentences import (
+    Dating,
+    OpenEnd,
+    name_condition,
+    name_services,
+    spell_begin,
+    word_outages,
+)
+from pcmklog.report.narrative.prose import be, drop_repeats, join_sentences, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.service_outages import was_cut_off
-from pcmklog.state.resources.tables import NO_WRITES, Outage, list_runs
+from pcmklog.state.resources.tables import Outage, list_runs
 from pcmklog.state.resources.waits import is_stop_unfinished, select_main_waits
 from pcmklog.state.sequences.start_failure import PACEMAKER
-from pcmklog.words import clock, day, display_zone, is_other_day, times
+from pcmklog.words import clock, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
 NO_RESOURCES = "The cluster has no resources, so no service was affected."
@@ -83,26 +90,6 @@ def _describe_other_outages(case: IncidentContext) -> Prose:
     return say(f"{when}, `<names>` <was> also down{length}", values, was=be([*{row.resource for row in rows}]))
 
 
-def name_services(rows: Sequence[Outage]) -> Prose:
-    """Return services with their kind, for their first mention."""
-    names = [*dict.fromkeys(row.resource for row in rows)]
-    are_groups = all(row.resource == row.parent and row.resources[1:] for row in rows)
-    kind = "resource group" if are_groups else "resource"
-    return compose(f"{kind}{'s' if names[1:] else ''} `<names>`", names=names)
-
-
-def name_condition(claim: ServiceDown, *, is_plural: bool = False) -> str:
-    """Return the predicate for a service during its outage, such as "was down"."""
-    row, was = claim.outage, "were" if is_plural else "was"
-    if claim.may_have_run or row.sign == "silence":
-        return "may have been down"
-    if row.cause == NO_WRITES:
-        return "could not complete writes"
-    if row.role == "promoted":
-        return "had no promoted instance"
-    return f"{was} unresponsive" if row.cause == "paused" else f"{was} down"
-
-
 def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
     by_service = group_rows(case.main_outages, "outage.resource", "outage.role")
     repeated = [claims for claims in by_service.values() if claims[1:] and not claims[0].outage.is_partial]
@@ -110,8 +97,12 @@ def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
     groups = [*((claims, True) for claims in repeated), *((claims, False) for claims in _join_simultaneous(single))]
     groups.sort(key=lambda group: all(claim.outage.ended is not None for claim in group[0]))
     for place, (claims, is_repeated) in enumerate(groups[:MAX_SENTENCES]):
-        describe = _describe_repeats if is_repeated else _describe_outage
-        sentence = describe(case, claims, _Dating(claims[0].outage.began, is_first=not place))
+        row = claims[0].outage
+        dating = Dating(row.began, is_first=not place)
+        if is_repeated:
+            sentence = _describe_repeats(case, claims, dating)
+        else:
+            sentence = word_outages(claims, dating, _find_open_end(case, row) if row.ended is None else None)
         yield settle(case, _state_outages(sentence, [claim.outage for claim in claims]))
     if rest := [claim.outage for claims, _ in groups[MAX_SENTENCES:] for claim in claims]:
         names = [*{row.resource for row in rest}]
@@ -157,84 +148,8 @@ def _is_plain(claim: ServiceDown) -> bool:
     return not row.unseen_on if row.ended is None else row.is_end_seen and bool(spell_outage(row))
 
 
-class _Dating:
-    """The day and the time zone, which only the first sentence of a paragraph has."""
-
-    def __init__(self, at: float, *, is_first: bool) -> None:
-        self.day = date(f" on {day(at)}") if is_first and not is_other_day(at) else []
-        self.zone = date(f" {display_zone().name}") if is_first else []
-
-
-def _describe_outage(case: IncidentContext, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
-    """Return the sentences on services that went down and came back together."""
-    claim, row = claims[0], claims[0].outage
-    is_plural = len({one.outage.resource for one in claims}) > 1
-    subject = name_services([one.outage for one in claims])
-    if row.ended is None:
-        if len({int(one.outage.began) for one in claims}) > 1:  # "at about", for services that are a moment apart
-            claim = replace(claim, outage=row._replace(basis="assumed"))
-        return _describe_open_outage(case, claim, subject, dating, is_plural=is_plural)
-    if len(group_alike(claims)) > 1:
-        return _describe_staggered(claims, dating)
-    length = spell_outage(row)
-    condition = name_condition(claim, is_plural=is_plural)
-    template = (
-        f"<subject> {condition}{' on `<node>`' if row.is_partial else ''}{' for <length>' if length else ''}<day>"
-    )
-    if has_exact_begin(row) and row.is_end_seen:
-        template += " at <began><zone>" if int(row.began) == int(row.ended) else ", from <began> to <ended><zone>"
-    else:
-        template += ", until <ended><zone>" if row.is_end_seen else ", until <ended><zone> at the latest"
-    values = {"length": length, "began": clock(row.began), "ended": clock(row.ended), "node": row.source}
-    sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
-    return join_sentences([sentence, *_qualify_outage(claim)])
-
-
-def _describe_staggered(claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
-    """Return one sentence on services whose outages are over, and began and ended a moment apart."""
-    rows = [claim.outage for claim in claims]
-    by_length: dict[str, list[Outage]] = {}
-    for row in rows:
-        by_length.setdefault(spell_outage(row), []).append(row)
-    (length, first), *others = by_length.items()
-    condition = name_condition(claims[0], is_plural=len(first) > 1)
-    clauses = [compose(f"<services> {condition} for <length>", services=name_services(first), length=length)]
-    clauses += (compose("<services> for <length>", services=name_services(own), length=text) for text, own in others)
-    period = "between <began> and <ended>" if has_exact_begin(rows[0]) else "until <ended>"
-    values = {"began": clock(min(row.began for row in rows)), "ended": clock(find_latest(*(row.ended for row in rows)))}
-    return say(f"<outages><day>, {period}<zone>", values, outages=list_prose(clauses), day=dating.day, zone=dating.zone)
-
-
-def _describe_open_outage(
-    case: IncidentContext, claim: ServiceDown, subject: Prose, dating: _Dating, *, is_plural: bool
-) -> Prose:
-    row, was = claim.outage, "were" if is_plural else "was"
-    verb, state = "went down", f"{was} still down"
-    if claim.may_have_run:
-        verb, state = "may have gone down", f"{was} still blocked"
-    elif row.cause == NO_WRITES:
-        verb, state = "stopped completing writes", "had not recovered"
-    elif row.role == "promoted":
-        verb, state = "stopped running in the promoted role", f"{was} still not promoted"
-    template = f"<subject> {verb}{' on `<node>`' if row.is_partial else ''}<day> <begin><zone>"
-    if row.is_removed:
-        template += f" and {was} removed from the configuration"
-    elif claim.status:
-        template += f'. The status output reports "{claim.status}"'
-    elif row.unseen_on:
-        template += ". The logs do not show whether another node took over"
-    elif case.is_still_down(row) and not row.is_partial:
-        template += f" and {state} at the end of the logs{_spell_time_to_end(case, row.latest)}"
-    else:
-        template += ", and the logs do not show a recovery"
-    values = {"begin": _spell_open_begin(case, row), "node": row.source}
-    sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
-    return join_sentences([sentence, *_qualify_outage(claim)])
-
-
-def _spell_open_begin(case: IncidentContext, row: Outage) -> str:
-    """Return when a lasting outage began.  If its node was cut off before, `_explain_length` adds that."""
-    return f"at about {clock(row.began)}" if _ran_while_cut_off(case, row) else spell_begin(row)
+def _find_open_end(case: IncidentContext, row: Outage) -> OpenEnd:
+    return OpenEnd(case.is_still_down(row), _spell_time_to_end(case, row.latest), _ran_while_cut_off(case, row))
 
 
 def _spell_time_to_end(case: IncidentContext, at: float) -> str:
@@ -243,26 +158,7 @@ def _spell_time_to_end(case: IncidentContext, at: float) -> str:
     return f", {spell_duration(seconds)} later" if seconds >= 1 else ""
 
 
-def spell_begin(row: Outage) -> str:
-    """Return when a service went down, no more precisely than the logs show it."""
-    if row.earliest is None:
-        return f"no later than {clock(row.latest)}"
-    if has_exact_begin(row):
-        return f"at {clock(row.began)}" if row.basis == "seen" else f"at about {clock(row.began)}"
-    return f"between {clock(row.earliest)} and {clock(row.latest)}"
-
-
-def _qualify_outage(claim: ServiceDown) -> Iterator[Prose]:
-    row = claim.outage
-    if claim.may_have_run:
-        yield say("The stop failed, so the service may have kept running on `<node>`", node=row.source)
-    elif row.is_partial:
-        yield ["Other instances may have been running."]
-    elif claim.is_only_started and row.target:
-        yield say("The service was started on `<node>`, but clients may not have reached it there", node=row.target)
-
-
-def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dating: Dating) -> Prose:
     """Return the sentences on a service that was down several times."""
     own = claims[0].outage  # a resource is also down during the outages of its group
     members = (row for claim in case.main_outages if claim not in claims for row in claim.outage.members)
@@ -305,7 +201,7 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
     nodes, at = name_nodes_out(case), case.first_failure.at
     if not nodes or at is None:
         return []
-    dating, length = _Dating(at, is_first=True), _spell_time_to_end(case, at)
+    dating, length = Dating(at, is_first=True), _spell_time_to_end(case, at)
     template = "Node `<nodes>` could not run services from <time><zone><day> until the end of the logs<length>"
     return say(template, nodes=nodes, day=dating.day, time=clock(at), zone=dating.zone, length=length)
 

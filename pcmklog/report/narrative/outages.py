@@ -18,7 +18,6 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act
 from pcmklog.report.narrative.clauses.outages import carries, group_alike
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.impact import name_services, spell_begin
 from pcmklog.report.narrative.lengths import (
     count_seconds,
     has_exact_begin,
@@ -27,6 +26,7 @@ from pcmklog.report.narrative.lengths import (
     spell_outage,
     spell_range,
 )
+from pcmklog.report.narrative.outage_sentences import name_services, spell_begin
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, make_sentence, say
 from pcmklog.report.narrative.types import OutageLine, Prose
 from pcmklog.rules.engine.causes import load_graph

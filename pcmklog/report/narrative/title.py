@@ -20,10 +20,11 @@ from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.cause import CHANGES, follows_fencing
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
-from pcmklog.report.narrative.impact import name_condition, name_nodes_out
+from pcmklog.report.narrative.impact import name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.main_cause import name_main_cause
+from pcmklog.report.narrative.outage_sentences import name_condition
 from pcmklog.report.narrative.outages import list_failures
 from pcmklog.report.narrative.prose import be, capitalize, compose, make_clause, shorten_reason, spell, unmarked
 from pcmklog.report.narrative.types import WORDING, Prose, Span

@@ -279,12 +279,12 @@ def _has_rival(store: Store, node: str, at: float) -> bool:
     return any(state.value == "yes" and state.since < at < state.until for state in last)
 
 
-def describe_return(absence: Absence, *, is_plural: bool = False) -> str:
+def describe_return(absence: Absence) -> str:
     """Return `booted at 07:00:21 and rejoined at 07:00:40`; nothing if the logs show neither."""
     booted = "" if absence.booted is None else f"booted at {clock(absence.booted)}"
     if absence.rejoined is None and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf):
-        verb = "are" if is_plural else "is"  # it may have been a member until it heard of that fencing
-        return f"{booted}, before the fencing was confirmed, and {verb} out of the cluster when these logs end"
+        # The node may have been a member until it heard of that fencing
+        return f"{booted}, before the fencing was confirmed, and is out of the cluster when these logs end"
     if absence.rejoined is None:
-        return booted and f"{booted} and {'have' if is_plural else 'has'} not rejoined the cluster in these logs"
+        return booted and f"{booted} and has not rejoined the cluster in these logs"
     return f"{booted and f'{booted} and '}rejoined the cluster at {clock(absence.rejoined)}"

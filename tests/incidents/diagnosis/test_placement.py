@@ -142,7 +142,7 @@ def test_a_planned_reboot_under_a_shutdown_lock_says_why_no_node_took_over():
 def test_a_shutdown_lock_is_one_cause_and_needs_no_logs_of_its_node():
     report = sample_report(ROOT / "sample_logs/lab/shutdown/shutdown_lock_left_on/erp-report.tar.bz2")
     assert list_told(report) == {"erp-fs erp-pg erp-ip": "error"}
-    assert "unavailable since 14:53:32" in report["impact"][0]["text"]
+    assert "went down at 14:53:32" in report["impact"][0]["text"]
 
 
 @pytest.mark.slow

@@ -1,13 +1,12 @@
 """Put claims into words.  Nothing is concluded from the result."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Sequence
 from math import inf
 from typing import assert_never
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.catalogue import fill_entry
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.claims.observed import EndState
 from pcmklog.report.narrative.clauses.conclusions import describe_conclusion
 from pcmklog.report.narrative.clauses.effects import describe_effect, locate_findings
 from pcmklog.report.narrative.clauses.outages import (
@@ -16,16 +15,14 @@ from pcmklog.report.narrative.clauses.outages import (
     describe_data,
     describe_lone_primary,
     describe_moves,
-    describe_outage,
-    describe_unstopped,
 )
+from pcmklog.report.narrative.end_states import describe_end_states
+from pcmklog.report.narrative.outage_sentences import describe_outage
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.changes.change import choose_run_verb
 from pcmklog.state.nodes.absences import describe_return
-from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
-from pcmklog.state.resources.places import Place
 from pcmklog.state.resources.transitions import Move
 from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.words import (
@@ -79,10 +76,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
             text += OLDER_THAN_LOGS * claim.is_older_than_logs
             return capitalize_clause(text) if claim.effect == "blocked" else text
-        case observed.ServiceDown() if claim.may_have_run:
-            return describe_unstopped(claim.outage)
         case observed.ServiceDown():
-            return describe_outage(claim.outage, is_only_started=claim.is_only_started, status=claim.status)
+            return describe_outage(claim)
         case observed.NoOutage():
             return " ".join(filter(None, (claim.effect, describe_idle_services(claim))))
         case observed.ServicesMoved():
@@ -94,7 +89,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.NodeReturned():
             return _describe_return(claim)
         case observed.ServiceEndState() | observed.NodeEndState():
-            return next(describe_end_states([claim]))
+            return describe_end_states([claim])[0]
         case observed.NothingStandsOut(gap=(began, until)):
             return (
                 f"the logs of {claim.node} {describe_gap(began, until)}{', before the failure' if until == inf else ''}"
@@ -175,80 +170,7 @@ def _describe_reason(reason: Reason) -> str:
     return reason.text if is_named else f"{reason.text} (id {reason.ids[0]})"
 
 
-# ---------------------------------------------------------------------- services and nodes
-
-
 def _describe_return(claim: observed.NodeReturned) -> str:
     """Return when a node booted and rejoined."""
     lack = " with Corosync only: Pacemaker did not start" if claim.lacks_pacemaker else ""
     return f"{claim.absence.node} {describe_return(claim.absence)}{lack}."
-
-
-def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
-    """Yield the state of services and nodes; those in the same state share a sentence."""
-    alike: dict[object, list[EndState]] = {}
-    for claim in states:
-        alike.setdefault(_identify_state(claim), []).append(claim)
-    for first, *others in alike.values():
-        if isinstance(first, observed.ServiceEndState) and first.may_run_on:
-            words = f"{'are' if others else 'is'} blocked, and may still run on {first.may_run_on}"
-        elif isinstance(first, observed.ServiceEndState):
-            words = _describe_place(first.place, is_plural=bool(others))
-            if first.second_copy_on:
-                words += f", and may also still run on {first.second_copy_on}"
-        else:
-            has_ended = first.has_failed and first.state.state == "stopped"  # nobody asked it to stay down
-            state = first.state._replace(state="no corosync") if has_ended else first.state
-            words = _describe_node_state(state, is_plural=bool(others))
-        yield f"{listing(claim.name for claim in (first, *others))} {words}."
-
-
-def _identify_state(claim: EndState) -> object:
-    """Return all that the words for a state depend on."""
-    if isinstance(claim, observed.ServiceEndState):
-        place = claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
-        return place, claim.second_copy_on
-    state, absence = claim.state, claim.state.absence
-    if state.state in ("member", "separated", "down") and absence:
-        return "node", state.state, state.is_pacemaker_unseen, state.is_waiting
-    times = (absence.booted, absence.rejoined) if state.state == "booted" and absence else (state.since,)
-    return "node", state.state, *_in_seconds(*times)
-
-
-def _in_seconds(*times: float | None) -> tuple[int | None, ...]:
-    return tuple(None if at is None else int(at) for at in times)
-
-
-def _describe_place(place: Place, *, is_plural: bool) -> str:
-    is_, was, runs = ("are", "were", "run") if is_plural else ("is", "was", "runs")
-    if not place.nodes:
-        words = {
-            "down": f"{is_} not running",
-            "stopped": f"{was} stopped on request",
-            "removed": f"{was} removed from the configuration",
-        }
-        return words.get(place.state, "may or may not run when these logs end")
-    promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
-    role = ", with no instance promoted" if place.state == "unpromoted" else promoted
-    taken = "" if place.taken is None else f" at {clock(place.taken)}"
-    source = f", according to {place.tool}{taken}" if place.tool else ""
-    return f"{runs} on {listing(place.nodes)}{role}{source}"
-
-
-def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
-    is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
-    if state.state == "broken pacemaker":
-        return f"{has} Corosync running, but {f'no {state.lacks}' if state.lacks else 'no working Pacemaker'}"
-    if state.state in ("no pacemaker", "no corosync") or state.absence is None:
-        layer = "Corosync" if state.state == "no corosync" else "Pacemaker"
-        return f"{has} had no {layer} running since {clock(state.since)}"
-    if state.is_waiting:
-        return f"{is_} running alone, without quorum; the logs of the other nodes end before {its} boot"
-    doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""
-    return {
-        "member": ("are members again" if is_plural else "is a member again") + doubt,
-        "booted": describe_return(state.absence, is_plural=is_plural),
-        "separated": f"{is_} running but {has} not rejoined {'the full cluster' if is_plural else 'the other nodes'}",
-        "stopped": f"stopped {its} cluster software at {clock(state.since)}",
-        "down": f"{has} not rejoined the cluster in these logs",
-    }[state.state]

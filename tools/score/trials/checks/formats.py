@@ -159,7 +159,7 @@ def _compare_row(case: Comparison, row: Json, section: Json | None) -> Iterator[
 
 def _measure_bounds(outages: list[Json]) -> tuple[float, float]:
     """Return the least and the most seconds that the times of outages allow."""
-    ended = (one for one in outages if one["up"] and "at the latest;" not in one["text"])
+    ended = (one for one in outages if one["up"] and "at the latest." not in one["text"])
     least = measure_union(Span(read_time(one["down_latest"]), read_time(one["up"])) for one in ended)
     is_bounded = all(one["up"] and one["down_earliest"] for one in outages)
     return least, measure_union(map(read_widest_span, outages)) if is_bounded else inf

@@ -110,7 +110,7 @@ def _judge_end(case: Comparison, row: Json, real: list[list[Span]]) -> tuple[Ver
     if span.until == inf:  # this only says that the logs have no start; the state at the end is judged by itself
         if all(spans[0].until < case.view.end - record.blind_s and spans[-1].until < case.view.end for spans in real):
             return Verdict.MISSING, "no end"
-    elif "at the latest;" in row["text"] and any(spans[0].until <= span.until for spans in real):
+    elif "at the latest." in row["text"] and any(spans[0].until <= span.until for spans in real):
         return Verdict.UNDECIDED, "its end is only a limit"
     elif not any(abs(one.until - span.until) <= record.slack_s for spans in real for one in spans[-2:]):
         return Verdict.FALSE, "wrong end"
