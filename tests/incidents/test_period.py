@@ -4,7 +4,8 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze
-from pcmklog.incidents.grouping.period import find_period, select_entries
+from pcmklog.incidents.grouping.period import find_period
+from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.report import render
 from pcmklog.report.narrative.entries import MAX_ROWS, limit_rows, spell_prose
 from pcmklog.report.narrative.other_events import _select_fencing_episodes
@@ -42,7 +43,7 @@ def test_no_event_of_the_period_is_dropped(bundle):
         period = find_period(done.store, report)
         happened = [entry for entry in read_timeline(done.store) if period.since <= entry.ts <= period.until]
         assert happened
-        assert {entry for entry in happened if not entry.is_routine} <= set(select_entries(done.store, report))
+        assert {entry for entry in happened if not entry.is_routine} <= set(Selection(done.store, report).entries)
 
 
 def test_the_period_runs_from_the_cited_change_to_the_last_recovery():

@@ -64,7 +64,9 @@ def test_a_service_shows_its_outage_and_where_it_ran_before_and_after():
         ("fault", "Down for up to 3 s"),
         ("state", "On pcmk-1"),
     ]
-    assert [bars[1]["began"], bars[1]["ended"]] == [bar["began"] for bar in row["bars"] if "entry" in bar][-2:]
+    down, up = [bar["began"] for bar in row["bars"] if "entry" in bar][-2:]
+    (band,) = analyze_sample(FENCED)["postmortem"]["incidents"][0]["chart"]["bands"]
+    assert band["began"] == bars[1]["began"] < down < bars[1]["ended"] == up  # its beginning is an estimate
 
 
 @pytest.mark.slow

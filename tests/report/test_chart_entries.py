@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import build_report
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.grouping.period import select_entries
+from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.pipeline import examine, explain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
@@ -95,7 +95,7 @@ def describe_incidents(done):
         report = build_report(done, page=False)
         timeline = describe_entries(done.store, read_timeline(done.store))
         entries = {
-            own.incident.id: describe_entries(done.store, select_entries(done.store, own)) for own in done.reports
+            own.incident.id: describe_entries(done.store, Selection(done.store, own).entries) for own in done.reports
         }
     assert list_chart_faults(report) == []
     incidents = [*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"]]

@@ -2,7 +2,7 @@
 
 from collections import Counter
 
-from pcmklog.incidents.grouping.period import select_entries
+from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.report.narrative.lengths import spell_range
 from pcmklog.timeline.build import read_timeline
@@ -17,7 +17,7 @@ def list_impact_disagreements(done, report):
     narratives = {one["id"]: one["narrative"] for one in (*postmortem["incidents"], *postmortem["other_incidents"])}
     found, totals, fenced = [], {}, Counter()
     for incident in done.reports:
-        name, entries = incident.incident.id, select_entries(done.store, incident)
+        name, entries = incident.incident.id, Selection(done.store, incident).entries
         narrative = narratives[name]
         lengths = {}
         for outage in (

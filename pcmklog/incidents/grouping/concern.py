@@ -5,7 +5,7 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.incidents.grouping.cited_events import list_cited_events
+from pcmklog.incidents.grouping.cited_events import CitedEvent
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -24,7 +24,7 @@ OF_WHOLE_CLUSTER = ("quorum-lost", "quorum-gained", "device-voted", "dc-changed"
 class Concern:
     """The resources, nodes and log lines of an incident.  In case of doubt, an entry concerns the incident."""
 
-    def __init__(self, store: Store, report: IncidentReport) -> None:
+    def __init__(self, store: Store, report: IncidentReport, cited: Iterable[CitedEvent]) -> None:
         self._report, self._aliases = report, _map_aliases(store)
         findings = (*report.findings, *(claim.finding for claim in report.related))
         outages = (*report.incident.outages, *report.resource_outages, *(claim.outage for claim in report.outages))
@@ -36,7 +36,7 @@ class Concern:
             *report.incident.nodes,
             *(absence.node for absence in report.incident.absences),
             *(node for outage in outages for node in (outage.source, outage.destination)),
-            *(event.node for event in list_cited_events(report)),
+            *(event.node for event in cited),
         }
 
     def includes(self, entry: Entry) -> bool:

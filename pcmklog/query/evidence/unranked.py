@@ -10,7 +10,7 @@ from math import inf
 
 from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import RECENT_ACTIVITY_S
-from pcmklog.incidents.grouping.period import select_entries
+from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.model import Evidence, Finding
 from pcmklog.parsers.daemons import get_family
@@ -43,7 +43,7 @@ def collect_unranked(done: Examined, choice: Choice) -> UnrankedLists | None:
     store, findings = done.find_cluster(incident.findings[0])
     ended = incident.recovered or incident.ended or incident.began
     if report := find_report(choice):
-        entries = select_entries(store, report)
+        entries = Selection(store, report).entries
     else:
         entries = _select_usual(store, incident.began - LOG_MARGIN_S, ended + LOG_MARGIN_S)
     lists = _collect_entries(store, entries, incident.began, inf if incident.is_open else ended + AFTERWARDS_S)

@@ -14,7 +14,7 @@ from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.query.page.configuration import list_change_diffs, list_configurations
 from pcmklog.query.page.files import FileCollector
-from pcmklog.report.data.durations import collect_durations
+from pcmklog.report.chart.durations import collect_durations
 from pcmklog.report.data.leads import write_lead_lists
 from pcmklog.report.data.lines.meanings import number_places
 from pcmklog.report.data.lines.selection import Place
@@ -41,7 +41,7 @@ def collect_incident_keys(
         told = by_id[incident["id"]]
         store, _ = done.find_cluster(told.incident.root)
         with contain_errors(store, "the chart of durations"):
-            durations.append(collect_durations(store, report, incident, plans.get(incident["id"], ())))
+            durations.append(collect_durations(store, report, incident, told, plans.get(incident["id"], ())))
         if not (is_excerpt(store) or told.is_abridged):
             with contain_errors(store, "the lists of evidence"):
                 leads.append(_collect_leads(done, told, reports, application_lines=application_lines))

@@ -23,9 +23,9 @@ from pcmklog.ingest.files.excerpts import is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
+from pcmklog.report.chart.bundle.span import build_span
 from pcmklog.report.data.advice import add_advice_left, keep_first_steps
 from pcmklog.report.data.changes import list_config_changes
-from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
@@ -39,6 +39,7 @@ from pcmklog.report.data.lines.applications import LineFilter, allow_any_line, m
 from pcmklog.report.data.lines.withheld import withhold_changes, withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
+from pcmklog.report.data.over_time import build_over_time_keys
 from pcmklog.report.data.planned import describe_others, describe_planned, describe_work
 from pcmklog.report.data.postmortem.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.data.postmortem.scope import list_log_limits
@@ -51,7 +52,6 @@ from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_ro
 from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
-from pcmklog.report.data.span import build_span
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.data.types import Report
@@ -146,7 +146,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
         "dropped": [row for own in stores for row in report_dropped(own)],
         "verdict": {},  # it is drawn from the other keys, as are the clusters
-        **build_chart_keys(store, findings),
+        **build_over_time_keys(store, findings),
         **doings,
         "context": context,
         "rules": {

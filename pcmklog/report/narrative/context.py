@@ -13,8 +13,7 @@ from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndStat
 from pcmklog.incidents.findings.effects import NOT_DONE, find_failed_refencings, get_time_of_effect
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import cite_finding
-from pcmklog.incidents.grouping.period import select_entries
-from pcmklog.incidents.grouping.shown_events import ShownEvents, list_shown_events
+from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt, is_short_copy
 from pcmklog.model import Evidence, Finding
@@ -84,21 +83,21 @@ class IncidentContext:
         return sorted(self.select_findings(load_graph().fencings), key=lambda finding: unknown_first(finding.at))
 
     @cached_property
+    def selection(self) -> Selection:
+        """What the timeline and the chart of the incident show."""
+        return Selection(self.store, self.report)
+
+    @property
     def entries(self) -> list[Entry]:
         """The entries of the timeline that the incident shows."""
-        return select_entries(self.store, self.report)
-
-    @cached_property
-    def shown_events(self) -> ShownEvents:
-        """The same entries, each with the findings and the cited events that it shows."""
-        return list_shown_events(self.store, self.report)
+        return self.selection.entries
 
     def date_finding(self, finding: Finding) -> float | None:
         """Return the time of a finding as its row in the timeline has it."""
         at = self.locate_event(finding)[0]
         if at is None or not self.has_timeline:
             return at
-        rows = (shown.folded.entry for shown in self.shown_events.entries if finding in shown.findings)
+        rows = (shown.folded.entry for shown in self.selection.rows if finding in shown.findings)
         own_rows = (entry for entry in rows if finding.node is None or entry.node in (None, finding.node))
         return next((entry.ts for entry in own_rows if abs(entry.ts - at) <= SAME_MOMENT_S), at)
 

@@ -1,7 +1,6 @@
 """Word the timeline of an incident: the entries of its period, and rows for the other lines that its cause cites."""
 
-from collections.abc import Iterator, Sequence
-from datetime import datetime
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -11,9 +10,7 @@ from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
 from pcmklog.incidents.findings.roles import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import CitedEvent, is_inferred
-from pcmklog.incidents.grouping.concern import Concern
-from pcmklog.incidents.grouping.period import find_period, find_places
-from pcmklog.incidents.grouping.shown_events import ShownEntry
+from pcmklog.incidents.grouping.selection import ShownEntry
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_entry
@@ -26,8 +23,9 @@ from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import find_absence
-from pcmklog.timeline.build import read_timeline
+from pcmklog.store import Store
 from pcmklog.timeline.entry import Details, Entry, Proof, load_kinds
+from pcmklog.timeline.order import merge_entries
 from pcmklog.words import NOBODY, format_iso
 
 ROLES = ("cause", "repair", "trigger", "exposure", "worse", "change", "fault")
@@ -45,31 +43,57 @@ class IncidentRow(NamedTuple):
     """A row of an incident's timeline, with the entries that it stands for and the lines that the diagnosis cites."""
 
     line: EventLine
+    event: Entry  # the first of the `entries`; for another cited line, only its time, node and line
     entries: Sequence[Entry]
     cited: Sequence[Proof]
-    is_omission: bool = False  # it says that a step of a startup or shutdown did not happen
 
 
 def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
-    """Return the rows in order of time."""
-    shown = case.shown_events
-    lines = write_report_rows(case.store, [entry.folded for entry in shown.entries])
-    rows = [_mark_entry(line, entry) for line, entry in zip(lines, limit_rows(shown.entries), strict=True)]
-    for row in _list_evidence_rows(case, shown.unmatched, tuple(rows)):
-        if row.is_omission and (last_step := _find_end_of_startup(row, rows)) is not None:
-            row.line["at"] = rows[last_step].line["at"]
-            rows.insert(last_step + 1, row)
-        else:
-            rows.insert(_find_place(row.line, [other.line for other in rows]), row)
-    _count_skipped_events(case, [row.line for row in rows])
-    concern = Concern(case.store, case.report)
+    """Return the rows in the order of the timeline."""
+    selection = case.selection
+    lines = write_report_rows(case.store, [shown.folded for shown in selection.rows])
+    entry_rows = [_mark_entry(line, shown) for line, shown in zip(lines, limit_rows(selection.rows), strict=True)]
+    rows = _merge_rows(case.store, entry_rows, [*_list_evidence_rows(case, selection.unmatched, entry_rows)])
+    for earlier, later in pairwise(rows):
+        if count := selection.count_skipped((earlier.entries or [earlier.event])[-1].ts, later.event.ts):
+            later.line["left_out_before"] = count
     for row in rows:
-        is_cited = not row.entries or row.cited or row.line["findings"]
-        if not (is_cited or any(map(concern.includes, row.entries))):
-            row.line["is_omitted"] = True
         add_noun(row.line, case.report)
     _mark_same_changes(rows)
     return rows
+
+
+def _merge_rows(store: Store, entry_rows: Sequence[IncidentRow], evidence: Sequence[IncidentRow]) -> list[IncidentRow]:
+    """Return all rows in order.  At the same time, a cause precedes its effects, and a failure follows the entries."""
+    times_of_causes = {row.line["at"] for row in entry_rows if row.line.get("role") in ("cause", "trigger")}
+    first, last = list[IncidentRow](), list[IncidentRow]()
+    for row in evidence:
+        is_redated = row.line["line"] is not None and not row.event.proofs  # a step that is missing after the others
+        is_effect = row.line["role"] == "fault" or row.line["at"] in times_of_causes or is_redated
+        (last if is_effect else first).append(row)
+    rows = [*first, *entry_rows, *last]
+    order = merge_entries(store, *([row.event for row in part] for part in (first, entry_rows, last)))
+    return [rows[place] for place in order]
+
+
+def _date_omission(omission: IncidentRow, entries: Iterable[Entry]) -> IncidentRow:
+    """Return the row of a missing step with the time of the last step of its startup, if the entries have that.
+
+    A finding is dated by the beginning of that startup, but the step is missing only after the other steps.
+    """
+    began, last = omission.event.ts, None
+    for entry in (entry for entry in entries if omission.event.node in (None, entry.node)):
+        is_beginning = entry.kind == "booted" or (entry.kind, entry.details.program) == COROSYNC_START
+        if last is None:
+            last = entry if is_beginning and abs(entry.ts - began) <= SAME_MOMENT_S else None
+        elif entry.kind in STARTUP_STEPS and entry.ts - began <= STARTUP_STEPS_S:
+            last = entry
+        else:
+            break
+    if last is None:
+        return omission
+    omission.line["at"] = format_iso(last.ts) or ""
+    return omission._replace(event=omission.event._replace(ts=last.ts, proofs=()))  # its line no longer dates it
 
 
 def _mark_same_changes(rows: Sequence[IncidentRow]) -> None:
@@ -88,74 +112,12 @@ def _mark_same_changes(rows: Sequence[IncidentRow]) -> None:
 
 
 def _continues_runs(rows: Sequence[IncidentRow], earlier: Sequence[int], place: int) -> bool:
-    entry = rows[place].entries[0]
-    seconds = entry.ts - rows[earlier[0]].entries[0].ts
+    entry = rows[place].event
+    seconds = entry.ts - rows[earlier[0]].event.ts
     if seconds > CHANGE_ROLLOUT_S or any(rows[other].line["node"] == entry.node for other in earlier):
         return False
     between = (row.line for row in rows[earlier[0] : place] if not row.line.get("is_omitted"))
     return seconds <= SAME_MOMENT_S or all(line.get("subject") == "administration" for line in between)
-
-
-def _find_end_of_startup(omission: IncidentRow, rows: Sequence[IncidentRow]) -> int | None:
-    """Return the place of the last row of the startup that lacks a step; None if no startup dates the omission.
-
-    A finding is dated by the beginning of that startup, but the step is missing only after the other steps.
-    """
-    at, node, last = _parse_time(omission.line["at"]), omission.line["node"], None
-    for place, row in enumerate(rows):
-        if not row.entries or node not in (None, row.line["node"]):
-            continue
-        entry = row.entries[0]
-        if last is None:
-            is_beginning = entry.kind == "booted" or (entry.kind, entry.details.program) == COROSYNC_START
-            if is_beginning and abs(entry.ts - at) <= SAME_MOMENT_S:
-                last = place
-        elif entry.kind in STARTUP_STEPS and entry.ts - at <= STARTUP_STEPS_S:
-            last = place
-        else:
-            break
-    return last
-
-
-def _find_place(evidence: EventLine, lines: Sequence[EventLine]) -> int:
-    """Return where a row of evidence belongs.  The entries keep their order, which whole seconds do not give."""
-    logged_earlier = [place for place, other in enumerate(lines) if _is_logged_just_before(other, evidence)]
-    first = logged_earlier[-1] + 1 if logged_earlier else 0
-    for place in range(first, len(lines)):
-        if _precedes(evidence, lines[place]) or _is_logged_just_before(evidence, lines[place]):
-            return place
-    return len(lines)
-
-
-def _is_logged_just_before(first: EventLine, second: EventLine) -> bool:
-    """Return whether two rows have the same time, and the line of the first stands before the other in one file."""
-    earlier, later = first["line"], second["line"]
-    if first["at"] != second["at"] or not (earlier and later):
-        return False
-    return bool(earlier["file"] == later["file"] and earlier["line"] < later["line"])
-
-
-def _parse_time(at: str) -> float:
-    return datetime.fromisoformat(at).timestamp()
-
-
-def _count_skipped_events(case: IncidentContext, lines: Sequence[EventLine]) -> None:
-    """Note how many events lie between the period and a cited change that was made much earlier or later."""
-    period, timeline = find_period(case.store, case.report), read_timeline(case.store)
-    for earlier, later in pairwise(lines):
-        since = _parse_time(earlier.get("last") or earlier["at"])
-        until = _parse_time(later["at"])
-        if period and (since < period.since - 1 or until > period.until + 1):
-            between = find_places(timeline, since + SAME_MOMENT_S + 1, until - SAME_MOMENT_S - 1)
-            if count := sum(not timeline[place].is_routine for place in between):
-                later["left_out_before"] = count
-
-
-def _precedes(evidence: EventLine, other: EventLine) -> bool:
-    """Return whether a row of evidence stands before another row.  At the same time, a cause comes first."""
-    if evidence["at"] == other["at"]:
-        return evidence.get("role") != "fault" and other.get("role") not in ("cause", "trigger")
-    return evidence["at"] < other["at"]
 
 
 def _mark_entry(line: EventLine, shown: ShownEntry) -> IncidentRow:
@@ -167,8 +129,10 @@ def _mark_entry(line: EventLine, shown: ShownEntry) -> IncidentRow:
     is_act = load_kinds()[entry.kind].subject == "administration"
     line["is_cause"] = is_act and role in ("cause", "repair")
     line["findings"] = [finding.id for finding in shown.findings]
+    if not shown.is_related:
+        line["is_omitted"] = True
     cited = [proof for event in shown.events for proof in event.proofs]
-    return IncidentRow(line, (entry, *shown.folded.repeats), cited)
+    return IncidentRow(line, entry, (entry, *shown.folded.repeats), cited)
 
 
 def _list_evidence_rows(
@@ -183,12 +147,12 @@ def _list_evidence_rows(
         is_known_act = event.is_act and any(_is_same_act(event, act) for act in acts)
         if is_known_act or not cited.isdisjoint(event.proofs[:1]):
             continue
-        line = _write_evidence(case, event)
-        if line and not (line["line"] and line["line"] in places):
+        row = _write_evidence(case, event)
+        if row and row.line["line"] not in places:
             cited.update(event.proofs[:1])
             if event.is_act:
                 acts.append(event)
-            yield IncidentRow(line, (), event.proofs)
+            yield row
     yield from _list_omission_rows(case, [event for event in events if event.is_omission], entry_rows)
 
 
@@ -206,21 +170,22 @@ def _list_omission_rows(
     places = [place for line in failures for place in list_own_places(line)]
     commands = [row.line["line"] for row in entry_rows if row.line["kind"] == "command"]
     shown = {finding for line in failures for finding in line["findings"]}
-    for event in events:
-        line = _write_evidence(case, event)
-        if line and shown.isdisjoint(line["findings"]) and line["line"] not in places:
-            shown.update(line["findings"])
-            is_of_command = line["line"] in commands  # so its time is not that of a whole startup
-            if is_of_command:
-                line["is_inferred"] = True
-            yield IncidentRow(line, (), event.proofs, is_omission=not is_of_command)
+    for row in filter(None, (_write_evidence(case, event) for event in events)):
+        if not shown.isdisjoint(row.line["findings"]) or row.line["line"] in places:
+            continue
+        shown.update(row.line["findings"])
+        if row.line["line"] in commands:  # so its time is not that of a whole startup
+            row.line["is_inferred"] = True
+            yield row
+        else:
+            yield _date_omission(row, (other.event for other in entry_rows))
 
 
 def _is_same_act(event: CitedEvent, other: CitedEvent) -> bool:
     return abs(event.at - other.at) <= SAME_MOMENT_S and event.node in (None, other.node)
 
 
-def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | None:
+def _write_evidence(case: IncidentContext, event: CitedEvent) -> IncidentRow | None:
     """Return the row of a cited event; None for a state or a conclusion, which no line dates."""
     subject, at = event.subject, event.at
     line = case.report.read_line(event.proofs[0]) if event.proofs else None
@@ -236,7 +201,7 @@ def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | Non
         return None
     node = event.node or (line.node if line else None)
     finding = subject.finding if isinstance(subject, observed.Found) else None
-    return {
+    row: EventLine = {
         "at": stamp,
         "node": None if node == NOBODY else node,
         "text": text,
@@ -249,6 +214,9 @@ def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | Non
         "role": event.role,
         "findings": [finding.id] if finding else [],
     }
+    proofs = finding.evidence if finding else event.proofs
+    cited = next(((proof,) for proof in proofs if case.report.read_line(proof) == line), ()) if line else ()
+    return IncidentRow(row, Entry(at, "cited", row["node"], cited), (), event.proofs)
 
 
 def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) -> tuple[float, Evidence | None, Prose]:

@@ -20,7 +20,7 @@ class Subject(NamedTuple):
     name: str
     resources: tuple[str, ...]
     promotable: tuple[str, ...] = ()
-    parent: str | None = None  # the entries use this name, even if the group has only one member
+    counted_as: str = ""  # the name that its entries and totals use, which for a group of one member is the group's
 
 
 class Downtime(NamedTuple):
@@ -67,7 +67,9 @@ def map_services(store: Store) -> dict[str, Subject]:
         members = siblings[row.parent] if row.parent else [row]
         name = row.parent if row.parent and len(members) > 1 else row.resource
         promotable = tuple(member.resource for member in members if member.form == "promotable")
-        services[row.resource] = Subject(name, tuple(member.resource for member in members), promotable, row.parent)
+        services[row.resource] = Subject(
+            name, tuple(member.resource for member in members), promotable, row.parent or row.resource
+        )
     return services
 
 

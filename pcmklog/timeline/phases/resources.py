@@ -4,7 +4,8 @@ from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
 from pcmklog.common.windows import JOB_SEARCH_S, SAME_MOMENT_S, SAME_RESULT_S
-from pcmklog.database.rows import coalesce
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.unit_spans import pair_unit_changes
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -99,6 +100,18 @@ def list_operations(store: Store, node: str, resource: str, frame: Frame) -> Ite
 def select_operations(store: Store, node: str, frame: Frame) -> list[OperationSpan]:
     """Return the operations on a node that changed a resource or failed, in the order of their beginnings."""
     return _index_operations_by_node(store).select(node, frame)
+
+
+def find_usual_length(store: Store, span: OperationSpan) -> float | None:
+    """Return how long the same operation of a resource took when it last succeeded before, on any node."""
+    earlier = _index_successes(store).last(f"{span.name} {span.task}", span.first)
+    return earlier.seconds if earlier else None
+
+
+@once
+def _index_successes(store: Store) -> TimeIndex:
+    spans = (span for span in list_notable_operations(store) if span.outcome == "ok" and span.seconds)
+    return TimeIndex(make_row(id=0, node=f"{row.name} {row.task}", ts=row.last, seconds=row.seconds) for row in spans)
 
 
 @once

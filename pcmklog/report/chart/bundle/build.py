@@ -81,7 +81,7 @@ class _ClusterChart:
 
     def __init__(self, store: Store, frame: Frame, nodes: Collection[str]) -> None:
         self._store, self._frame = store, frame
-        self._services = {service.parent or service.name: service for service in map_services(store).values()}
+        self._services = {service.counted_as: service for service in map_services(store).values()}
         owners = {resource: name for name, service in self._services.items() for resource in service.resources}
         self._entries: dict[RowAddress, list[Entry]] = defaultdict(list)
         for entry in select_period(read_timeline(store), *frame):

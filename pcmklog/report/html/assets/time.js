@@ -40,6 +40,9 @@ export const formatTime = chosenClock ?? formatReportTime;
 /** The same without the fraction if a log has only the second. @param {number} ms @param {number | boolean} isCoarse */
 export const formatLoggedTime = (ms, isCoarse) => formatTime(ms).slice(0, isCoarse ? 19 : 23);
 
+/** A time range, or one time if both ends look the same. @param {string} from @param {string} to */
+export const joinTimes = (from, to) => (from === to ? from : `${from} to ${to}`);
+
 /**
  * The moment at which a clock shows a date and time; NaN if the text is none.
  * When summer time ends, a clock shows a time twice, and the moment that is closer to `near` is taken.

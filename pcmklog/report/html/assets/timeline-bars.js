@@ -1,5 +1,5 @@
 /* The traces of the timeline for what lasted: states, outages, operations, missing logs and the density of lines. */
-import { formatLoggedTime } from "./time.js";
+import { formatLoggedTime, joinTimes } from "./time.js";
 import { isTick } from "./timeline-events.js";
 import { HOVER, formatMoment, makeLabels, writeTooltip } from "./timeline-figure.js";
 
@@ -18,7 +18,7 @@ const BUCKETS = 200; // in a strip of the density
 function describeBar(scene, { lane, since, until, look, labels, place, isEstimate, isCoarse }) {
   const [from, to] = [since, until].map((at) => formatLoggedTime(at, isCoarse || at % 1000 === 0));
   const head = `${scene.lanes[lane].label}: ${labels[0] ?? scene.figure.looks[look].words}`;
-  return writeTooltip(scene, head, `${isEstimate ? "about " : ""}${from} to ${to}`, place);
+  return writeTooltip(scene, head, `${isEstimate ? "about " : ""}${joinTimes(from, to)}`, place);
 }
 
 /** @param {Scene} scene @param {string} look @param {Bar[]} bars @returns {Trace} */

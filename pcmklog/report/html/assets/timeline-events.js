@@ -1,5 +1,5 @@
 /* The traces of the timeline for its events, which are those that `pcmklog timeline` prints. */
-import { formatLoggedTime } from "./time.js";
+import { formatLoggedTime, joinTimes } from "./time.js";
 import { makeLabels, makeMarks, measureText, writeTooltip } from "./timeline-figure.js";
 
 /**
@@ -27,8 +27,7 @@ export const isTick = (look) => look in MARKERS;
 
 /** @param {Bar} tick */
 function formatWhen({ since, until, isEstimate, isCoarse }) {
-  const end = until > since ? ` to ${formatLoggedTime(until, isCoarse)}` : "";
-  return `${isEstimate ? "about " : ""}${formatLoggedTime(since, isCoarse)}${end}`;
+  return `${isEstimate ? "about " : ""}${joinTimes(formatLoggedTime(since, isCoarse), formatLoggedTime(until, isCoarse))}`;
 }
 
 /** Return the ticks of a lane that are drawn on the same spot, for each spot. @param {Scene} scene @param {Bar[]} ticks */

@@ -1,4 +1,4 @@
-"""What the timeline draws, as keys of the report: lives, key events, memberships, logs, how much was logged when."""
+"""The report's keys about activity over time: runs of daemons, key messages, memberships, and amount of logging."""
 
 from collections.abc import Sequence
 from math import isfinite
@@ -6,20 +6,22 @@ from math import isfinite
 from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import GRAVE, Finding, Section
-from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.gaps import Gap
 from pcmklog.store import Query, Row, Store
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import load_kinds
 from pcmklog.words import format_iso, natural
 
 MOST_MARKS = 1500  # more events than this are counted together, see `_coarseness`
+MARKED_SUBJECTS = ("software", "membership", "fencing")
 BUCKETS = 200  # of each strip of density
 ROOM = 0.5  # how much of its own length the strip around the findings has on each side
 MIN_STRIP_S = 60.0  # the length of that strip
 MARKED = """
 create or replace temp table marked as
 select id, node, daemon, kind, ts, left(text, 200) as text from event
-where kind in (select unnest(?::varchar[])) and ts is not null and node is not null
+where id in (select unnest(?::bigint[])) and ts is not null and node is not null
 """
 # Events of one kind of one daemon in one stretch of so many seconds are one mark; each its own where that is 0.
 MARKS = """
@@ -50,8 +52,8 @@ order by h.node, h.began
 )
 
 
-def build_chart_keys(store: Store, findings: Sequence[Finding]) -> Section:
-    """Return the report keys for the timeline: `timeline`, `marks`, `memberships`, `logs` and `density`."""
+def build_over_time_keys(store: Store, findings: Sequence[Finding]) -> Section:
+    """Return the keys `timeline`, `marks`, `memberships`, `logs` and `density`."""
     return {
         "timeline": _lives(store),
         "marks": [*_events(store), *map(_mark, (finding for finding in findings if finding.at is not None))],
@@ -77,8 +79,9 @@ def _lives(store: Store) -> list[Section]:
 
 
 def _events(store: Store) -> list[Section]:
-    """Key events with the line that tells each; where there are too many, one for several of a kind."""
-    store.execute(MARKED, list(MARKED_KINDS))
+    """Return the messages that show the timeline's entries about the cluster.  Of too many, several share a mark."""
+    entries = (entry for entry in read_timeline(store) if load_kinds()[entry.kind].subject in MARKED_SUBJECTS)
+    store.execute(MARKED, [entry.proofs[0] for entry in entries if isinstance(entry.proofs[0], int)])
     rows = store.rows(MARKS, _coarseness(store))
     proofs = store.evidences([row.event for row in rows], most=1)
     return [
@@ -190,8 +193,8 @@ def _densities(store: Store, findings: Sequence[Finding]) -> list[Section]:
     if ends is None or ends.first is None:
         return []
     strips = [(ends.first, ends.last)]
-    dated = [finding for finding in findings if finding.at is not None]
-    if times := [f.at or 0.0 for f in dated if f.severity in GRAVE] or [f.at or 0.0 for f in dated]:
+    dated = [(finding.at, finding.severity) for finding in findings if finding.at is not None]
+    if times := [at for at, severity in dated if severity in GRAVE] or [at for at, _ in dated]:
         room = max(MIN_STRIP_S, ROOM * (max(times) - min(times)))
         near = max(ends.first, min(times) - room), min(ends.last, max(times) + room)
         if 0 < near[1] - near[0] < (ends.last - ends.first) / 2:

@@ -1,6 +1,6 @@
-"""The whole time of a bundle: a lane for each service and node, and how long each service was down."""
+"""The JSON key `span`: a lane for each service and node with all incidents, and how long each service was down."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -21,13 +21,15 @@ from pcmklog.report.data.postmortem.overview import sum_downtime
 from pcmklog.report.data.postmortem.types import Downtime, Period, PeriodKind, ServiceDowntime, Span, SpanLane
 from pcmklog.report.narrative.lengths import measure_total
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.node_losses import date_absence
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, Service, index_services
-from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.resources.tables import Outage
+from pcmklog.store import Store
+from pcmklog.timeline.phases.absences import find_unresponsive, select_leaves
+from pcmklog.timeline.phases.hosts import list_missing_logs
+from pcmklog.timeline.phases.lookup import find_extent, list_nodes
+from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import map_services
 from pcmklog.words import NOBODY, format_iso, natural
 
-LATE_LOG_START_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
 MAX_CHANGES = 500  # the latest
 PERIOD_KINDS: dict[Occasion, PeriodKind] = {"unplanned": "outage", "planned": "planned", "other": "stop"}
 KINDS = ("service", "node", "cluster")
@@ -47,25 +49,45 @@ def build_span(clusters: Sequence[Stops], reports: Sequence[IncidentReport], win
     stops, store = clusters[0], clusters[0].store
     if len(clusters) > 1 or len(reports) + len(stops.planned) + len(stops.others) < 2 or is_excerpt(store):
         return None
-    window, coverage = window or Window(-inf, inf), find_coverage(store)
-    logged = [at for spans in coverage.spans.values() for span in spans for at in span]
-    since, until = max(min(logged, default=inf), window.since), min(coalesce(coverage.find_end(), -inf), window.until)
-    if since >= until:
+    window, extent = window or Window(-inf, inf), find_extent(store)
+    frame = Frame(max(extent.since, window.since), min(extent.until, window.until))
+    if extent.since == -inf or frame.since >= frame.until:
         return None
     outages = (*list_other_outages(stops), *list_incident_outages(reports))
-    items = [*map(_place_outage, outages), *_list_of_nodes(stops, reports), *_list_changes(stops, reports)]
-    by_lane = group_rows((one for one in items if one.since <= until and one.until >= since), "lane")
-    services = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
-    names = {("service", _name_service(row)) for row in services if window.is_about([row.resource])}
-    names |= {("node", row.name) for row in store.table("node")}
-    names |= {lane for lane in by_lane if not (window.service and lane[0] == "service")}
-    order = sorted(names, key=lambda lane: (KINDS.index(lane[0]), natural(lane[1])))
+    items = [*map(_place_outage, outages), *_list_absences(stops, reports, frame), *_list_moments(store, reports)]
+    by_lane = group_rows((item for item in items if frame.overlaps(item.since, item.until)), "lane")
+    order = _choose_lanes(store, by_lane, window)
     lanes: list[SpanLane] = [
-        {"name": name, "kind": kind, "periods": [_clip(one, since, until) for one in by_lane[kind, name]]}
+        {"name": name, "kind": kind, "periods": [_clip(item, *frame) for item in by_lane[kind, name]]}
         for kind, name in order
     ]
     downtime = [_sum_up(name, by_lane[kind, name]) for kind, name in order if kind == "service"]
-    return {"since": format_iso(since) or "", "until": format_iso(until) or "", "lanes": lanes, "downtime": downtime}
+    since, until = (format_iso(at) or "" for at in frame)
+    return {"since": since, "until": until, "lanes": lanes, "downtime": downtime}
+
+
+def _choose_lanes(store: Store, used: Iterable[tuple[str, str]], window: Window) -> list[tuple[str, str]]:
+    """Return the kind and the name of each lane.  If the user has selected a service, only that service has one."""
+    services = (service for resource, service in map_services(store).items() if window.is_about([resource]))
+    lanes = {
+        *(("service", service.counted_as) for service in services),
+        *(("node", node) for node in list_nodes(store)),
+    }
+    lanes |= {lane for lane in used if not (window.service and lane[0] == "service")}
+    return sorted(lanes, key=lambda lane: (KINDS.index(lane[0]), natural(lane[1])))
+
+
+def _list_absences(stops: Stops, reports: Sequence[IncidentReport], frame: Frame) -> Iterator[_Item]:
+    """Yield the gaps in the logs of the nodes, and their absences from the time at which they stopped answering."""
+    owners = {absence: report.incident.id for report in reversed(reports) for absence in report.incident.absences}
+    requested = {absence for stop in stops.planned for absence in stop.absences}
+    for node in list_nodes(stops.store):
+        yield from (_Item(("node", node), "gap", *gap) for gap in list_missing_logs(stops.store, node))
+        for leave in select_leaves(stops.store, node, frame):
+            absence, silence = leave.absence, find_unresponsive(stops.store, leave)
+            is_planned = (absence.is_planned or absence in requested) and absence not in owners
+            since = silence.began if silence else leave.began
+            yield _Item(("node", node), "planned" if is_planned else "outage", since, leave.ended, owners.get(absence))
 
 
 def _place_outage(row: ServiceOutage) -> _Item:
@@ -74,35 +96,13 @@ def _place_outage(row: ServiceOutage) -> _Item:
     return _Item(("service", outage.service), PERIOD_KINDS[row.occasion], outage.began, until, row.incident, row)
 
 
-def _name_service(service: Service) -> str:
-    """Return the name that the outages of a resource are counted under; a clone has the name of its primitive."""
-    return service.resource if service.form in ("clone", "promotable") else service.parent or service.resource
-
-
-def _list_of_nodes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_Item]:
-    """Yield the gaps in the logs, the absences, and the begin of each incident."""
-    store, coverage = stops.store, find_coverage(stops.store)
-    for node in (row.name for row in store.table("node")):
-        first, _ = coverage.find_extent(node) or (inf, inf)
-        yield _Item(("node", node), "gap", -inf, first - LATE_LOG_START_S)
-        yield from (_Item(("node", node), "gap", gap.began, gap.until) for gap in coverage.list_gaps(node))
-    owners = {away: report.incident.id for report in reversed(reports) for away in report.incident.absences}
-    asked = {away for stop in stops.planned for away in stop.absences}
-    for away in read_absences(store):
-        kind: PeriodKind = "planned" if (away.is_planned or away in asked) and away not in owners else "outage"
-        yield _Item(
-            ("node", away.node), kind, date_absence(store, away), coalesce(away.rejoined, inf), owners.get(away)
-        )
+def _list_moments(store: Store, reports: Sequence[IncidentReport]) -> Iterator[_Item]:
+    """Yield the beginning of each incident, the changes that led to it, and the manual changes of the CIB."""
+    changes = [change for change in read_changes(store) if change.by_hand]
+    yield from (_Item(_choose_lane(None), "change", change.ts, change.ts) for change in changes[-MAX_CHANGES:])
     for report in reports:
-        if (at := report.incident.began) is not None:
-            yield _Item(_choose_lane(report.root.node), "fault", at, at, report.incident.id)
-
-
-def _list_changes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_Item]:
-    """Yield the changes of the CIB that somebody made, and those of hosts that led to an incident."""
-    by_hand = [one for one in read_changes(stops.store) if one.by_hand]
-    yield from (_Item(_choose_lane(None), "change", one.ts, one.ts) for one in by_hand[-MAX_CHANGES:])
-    for report in reports:
+        if (began := report.incident.began) is not None:
+            yield _Item(_choose_lane(report.root.node), "fault", began, began, report.incident.id)
         for claim in report.select_graded("cause"):
             if isinstance(claim, ACTS) and claim.at is not None:
                 yield _Item(_choose_lane(claim.node), "change", claim.at, claim.at, report.incident.id)
