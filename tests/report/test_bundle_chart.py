@@ -172,3 +172,12 @@ def test_the_plot_has_the_ticks_of_the_chart_and_a_mark_for_each_finding():
     assert sorted(row["id"] for row in data["findings"]) == sorted(row["id"] for row in rich()["findings"])
     assert {data["lanes"][row["lane"]]["kind"] for row in data["findings"]} == {"findings"}
     assert build_plot_data(minimal()) is None
+
+
+def test_the_plot_does_not_open_on_a_time_before_the_logs():
+    report = rich()
+    report["bundle_chart"]["began"] = min(row["at"] for row in report["findings"] if row["at"])
+    for finding in report["findings"]:
+        finding["severity"] = "error"
+    data = build_plot_data(report)
+    assert data["all"][0] == data["near"][0] < data["near"][1] <= data["all"][1]

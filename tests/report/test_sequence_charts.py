@@ -111,3 +111,12 @@ def test_redaction_covers_the_charts():
     assert not re.search(
         "alpha|beta|gamma", json.dumps([report["sequence_charts"], report["cluster_chart"], report["bundle_chart"]])
     )
+
+
+@pytest.mark.slow
+def test_each_of_several_clusters_has_the_charts_of_its_own_sequences_and_incidents():
+    names = ("corosync2-stopped-under-pacemaker.tar.gz", "plugin-v1-stop-refused.tar.bz2")
+    report = analyze([SAMPLES / "bundles" / name for name in names], jobs=1)
+    drawn = {row["id"]: row["chart"]["lanes"][0]["node"] for row in report["sequence_charts"]}
+    assert drawn == {row["id"]: row["node"] for row in report["sequences"]}
+    assert [len(incident["chart"]["arrows"]) > 0 for incident in report["postmortem"]["incidents"]] == [True, True]

@@ -86,13 +86,14 @@ def _list_sequence_charts(
     failures = _map_failures(done, report, reports)
     units = _list_units(failures.values())
     rows = {row["id"]: row for row in select_sequences(report["sequences"])}
-    for store in [part.store for part in done.parts] or [done.store]:
-        for sequence in (one for one in list_sequences(store) if one.name in rows):
-            failure = failures.get(sequence.name)
-            with contain_errors(store, "the chart of a startup or shutdown"):
-                chart = build_sequence_chart(store, tables, sequence, rows[sequence.name], failure, units)
-                row: Section = {"id": sequence.name, "chart": chart, "good": None, "table": None}
-                if failure or facts.is_faulty_sequence(rows[sequence.name]):
-                    row["good"] = next((good.name for good in tables.choose_comparisons(sequence).good), None)
-                    row["table"] = find_table(tables, cast("Report", report), sequence)
-                yield row
+    stores = {node: part.store for part in done.parts for node in part.nodes}
+    for sequence in (sequence for sequence in list_sequences(done.store) if sequence.name in rows):
+        store, failure = stores.get(sequence.node, done.store), failures.get(sequence.name)
+        with contain_errors(store, "the chart of a startup or shutdown"):
+            row: Section = {"id": sequence.name, "chart": None, "good": None, "table": None}
+            column = None
+            if failure or facts.is_faulty_sequence(rows[sequence.name]):
+                column = tables.fill_column(sequence)
+                row["good"] = next((good.name for good in tables.choose_comparisons(sequence).good), None)
+                row["table"] = find_table(tables, cast("Report", report), sequence)
+            yield row | {"chart": build_sequence_chart(store, rows[sequence.name], column, failure, units)}

@@ -11,13 +11,14 @@ from pcmklog.report.chart.content.focus import ALWAYS_SHOWN_S, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.rows import build_membership_track, build_resource_tracks, build_unit_tracks
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, LaneDraft, Period, Track, label, stack_periods
+from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import capitalize, compose
 from pcmklog.report.narrative.types import Place
 from pcmklog.report.sequences.types import BrokenOrder, Waterfall, WaterfallSequence
 from pcmklog.state.host.boots.sequence_steps import find_span
-from pcmklog.state.sequences.record import SequenceRecord, Step, list_sequences
-from pcmklog.store import Store, once
+from pcmklog.state.sequences.record import SequenceRecord, Step
+from pcmklog.store import Store
 from pcmklog.timeline.phases.daemons import find_pacemaker_start
 from pcmklog.timeline.phases.lookup import find_near_entry, index_sequences
 from pcmklog.timeline.phases.model import Frame
@@ -27,9 +28,13 @@ from pcmklog.words import clock
 MAX_UNITS = 2
 
 
-@once
-def _map_sequences(store: Store) -> dict[str, SequenceRecord]:
-    return {sequence.name: sequence for sequence in list_sequences(store)}
+def find_record(store: Store, row: Row) -> SequenceRecord:
+    """Return a sequence of the report in the store of its cluster, which numbers its sequences differently."""
+    began = parse_time(row["began"])
+    near = index_sequences(store).select(row["node"], Frame(began, began).widen(REPORT_RESOLUTION_S))
+    return min(
+        near, key=lambda record: (record.kind != row["kind"], abs(record.began - began), record.name != row["id"])
+    )
 
 
 def list_units(case: IncidentContext, node: str) -> list[list[str]]:
@@ -42,7 +47,7 @@ def draw_broken_order(
     store: Store, sequence: WaterfallSequence, broken: Sequence[BrokenOrder], lane: LaneDraft, frame: Frame
 ) -> ArrowDraft | None:
     """Return an arrow from the step that came too late, or never, back to the step that needed it."""
-    record = _map_sequences(store)[sequence["id"]]
+    record = find_record(store, sequence)
     steps = _map_steps(sequence, record, frame, list_late_steps(store, record, broken))
     # An arrow between two known times says more, so those orders come first.
     for order in sorted((one for one in broken if one["then"] in steps), key=lambda one: one["first"] not in steps):
@@ -137,7 +142,7 @@ def draw_comparison(
     column = waterfall["good"]
     if column is None or column["faults"] or column["deviations"]:  # the table also accepts one that only got further
         return None
-    bad, good = (_map_sequences(case.store)[one["id"]] for one in (waterfall["failing"], column))
+    bad, good = (find_record(case.store, row) for row in (waterfall["failing"], column))
     # A restart of Pacemaker alone is aligned with Pacemaker's part of the good sequence.
     shift = bad.began - (find_pacemaker_start(case.store, good)[0] if bad.layers == "pacemaker" else good.began)
     span = find_span(case.store, good)

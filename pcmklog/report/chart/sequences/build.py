@@ -4,11 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
-from pcmklog.report import facts
 from pcmklog.report.chart.content.daemons import build_daemon_tracks, drop_details
 from pcmklog.report.chart.content.faults import add_findings
 from pcmklog.report.chart.content.focus import parse_time
-from pcmklog.report.chart.content.orders import draw_broken_order, list_late_steps
+from pcmklog.report.chart.content.orders import draw_broken_order, find_record, list_late_steps
 from pcmklog.report.chart.content.rows import (
     build_host_track,
     build_membership_track,
@@ -21,7 +20,7 @@ from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Track
 from pcmklog.report.chart.sequences import steps
 from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
 from pcmklog.report.chart.types import Chart, list_rows
-from pcmklog.report.data.step_table.tables import StepTables
+from pcmklog.report.data.step_table.column import Column
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
@@ -43,18 +42,14 @@ class Failure(NamedTuple):
 
 
 def build_sequence_chart(
-    store: Store,
-    tables: StepTables,
-    sequence: SequenceRecord,
-    row: Row,
-    failure: Failure | None,
-    units: Sequence[UnitNames],
+    store: Store, row: Row, column: Column | None, failure: Failure | None, units: Sequence[UnitNames]
 ) -> Chart | None:
-    """Return the chart of a sequence and its `row` in the report; None if there is nothing to draw.
+    """Return the chart of a sequence's `row` in the report; None if there is nothing to draw.
 
-    The `units` are those that any diagnosis names, so that a good sequence shows them too.
+    A faulty sequence has its `column` of the step table.  The `units` are those that any diagnosis names, so that a
+    good sequence shows them too.
     """
-    waterfall = failure.waterfall if failure else None
+    sequence, waterfall = find_record(store, row), failure.waterfall if failure else None
     marked = add_faults(add_host_steps(row, waterfall["failing"]["steps"] if waterfall else ()), row["faults"])
     marked["steps"] = [{"since": None, "evidence": None, **step} for step in marked["steps"]]
     broken = [*(waterfall["broken"] if waterfall else ()), *list_broken_orders(marked)]
@@ -65,9 +60,9 @@ def build_sequence_chart(
     if failure:
         add_findings(failure.case, {sequence.node: lane}, [sequence.node], frame)
     arrow = None
-    if failure or facts.is_faulty_sequence(row):
+    if column:
         arrow = draw_broken_order(store, cast("WaterfallSequence", marked), broken, lane, frame)
-        steps.add_faulty_steps(lane, tables.fill_column(sequence), arrow, frame)
+        steps.add_faulty_steps(lane, column, arrow, frame)
     else:
         _calm_membership(store, lane.tracks[0], frame)
     if not any(track.periods for track in list_tracks(lane.tracks)):
@@ -96,7 +91,7 @@ def _list_tracks(
     store: Store, sequence: SequenceRecord, row: Row, units: Sequence[UnitNames], frame: Frame
 ) -> Iterator[Track]:
     node = sequence.node
-    yield replace(build_membership_track(store, node, frame), remark=sequence.name)
+    yield replace(build_membership_track(store, node, frame), remark=row["id"])
     host = build_host_track(store, node, frame)
     steps.add_host_steps(host, row)
     if host.details or any(period.kind not in ("running", "silent") for period in host.periods):
