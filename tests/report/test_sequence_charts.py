@@ -119,4 +119,5 @@ def test_each_of_several_clusters_has_the_charts_of_its_own_sequences_and_incide
     report = analyze([SAMPLES / "bundles" / name for name in names], jobs=1)
     drawn = {row["id"]: row["chart"]["lanes"][0]["node"] for row in report["sequence_charts"]}
     assert drawn == {row["id"]: row["node"] for row in report["sequences"]}
-    assert [len(incident["chart"]["arrows"]) > 0 for incident in report["postmortem"]["incidents"]] == [True, True]
+    incidents = [*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"]]
+    assert [bool(incident["chart"]["arrows"]) for incident in incidents] == [True, True]
