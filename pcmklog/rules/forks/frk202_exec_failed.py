@@ -22,7 +22,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from pcmklog.common.windows import BURST_GAP_S, SAME_MOMENT_S
+from pcmklog.common.windows import BURST_GAP_S, EPISODE_GAP_S, SAME_MOMENT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
@@ -38,7 +38,6 @@ from pcmklog.timeline.daemons import EXIT_CHDIR
 from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import clock, times, version_key
 
-FAILED_EXEC_GAP_S = 120.0  # between two attempts of one series
 NOT_EXECUTABLE, NOT_FOUND = 126, 127  # the exit statuses of a shell
 VARIANTS = {
     "missing": ("No such file", None),
@@ -74,9 +73,7 @@ class ExecFailure(NamedTuple):
 def exec_failed(store: Store) -> Iterator[Finding]:
     """Report daemons that could not be executed, in one finding for each daemon and episode."""
     failures = (*_list_reported(store), *_list_by_status(store))
-    for series in split_series(
-        store, failures, FAILED_EXEC_GAP_S, lambda failure: (failure.entry.node, failure.program)
-    ):
+    for series in split_series(store, failures, EPISODE_GAP_S, lambda failure: (failure.entry.node, failure.program)):
         first, last = series[0], series[-1]
         node, program, variant = first.entry.node, first.program, _choose_variant(first)
         often = f" ({times(len(series))}, the last at {clock(last.ts)})" if len(series) > 1 else ""

@@ -26,6 +26,7 @@ from collections.abc import Iterator, Sequence
 from operator import attrgetter
 from typing import NamedTuple
 
+from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
@@ -38,7 +39,6 @@ from pcmklog.state.nodes.upgrades import find_upgrade_restarts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
-ORPHAN_GAP_S = 600.0  # between two signs of the same orphans
 HELPER_OUTLIVES_S = 10.0  # for which a child may outlive its daemon
 ROLES = (*daemons.PACEMAKER_CHILDREN, "mgmtd")
 FOUND = (
@@ -99,7 +99,7 @@ class Orphan(NamedTuple):
 def orphaned_daemons(store: Store) -> Iterator[Finding]:
     """Report daemons that outlived their parent, in one finding for each node and episode."""
     orphans = sorted((*_found(store), *_heard(store)), key=attrgetter("proofs"))
-    for group in split_series(store, orphans, ORPHAN_GAP_S, attrgetter("node"), healthy_s=0.0):
+    for group in split_series(store, orphans, RETRY_GAP_S, attrgetter("node"), healthy_s=0.0):
         first, last = group[0], group[-1]
         others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
         yield Finding(

@@ -6,7 +6,7 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import DAMPENING_S, ROUNDING_S
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.catalogue.meaning_steps import describe_value, fill_cause, write_step
 from pcmklog.incidents.causes.judging.harms import (
@@ -36,7 +36,6 @@ MAX_TARGETS = 4
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Reason
-MAX_DELAY_S = 30.0  # from the monitor, through the dampening of its attribute, to the stop
 
 
 def explain_eviction(case: Case, question: WhyFound) -> Link | None:
@@ -155,7 +154,7 @@ def explain_complaint(store: Store, resource: Resource, nodes: Sequence[str], at
     """Return why an agent could not measure at all, if it said so on each of the nodes shortly before a time."""
     said = []
     for node in nodes:
-        lines = list_agent_complaints(store, resource.id, node, at - MAX_DELAY_S, at + ROUNDING_S)
+        lines = list_agent_complaints(store, resource.id, node, at - DAMPENING_S, at + ROUNDING_S)
         meanings = ((line, read_meaning(resource.software, line.message)) for line in lines)
         if (
             found := next(((line, one) for line, one in meanings if one and one.is_own and one.is_deciding), None)

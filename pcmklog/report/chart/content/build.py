@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings, name_finding
+from pcmklog.report.chart.content.faults import add_findings, name_finding
 from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.nodes import build_node_lanes, calm_lanes
@@ -141,7 +142,7 @@ def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowD
     for effect in (one for one in effects if one.id in anchors and first in list_ancestors(one, by_id)):
         target = anchors[effect.id]
         is_by_fencing = any(finding in case.fencings for finding in list_ancestors(effect, by_id))
-        if target.track is not source.track and target.at - source.at > SAME_FAULT_S and not is_by_fencing:
+        if target.track is not source.track and target.at - source.at > SAME_MOMENT_S and not is_by_fencing:
             later = f"{abbreviate(target.at - source.at)} later"
             return ArrowDraft(
                 source, target, label("<effect> <later>", "<later>", effect=name_finding(effect), later=later)

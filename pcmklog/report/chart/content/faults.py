@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping
 from typing import cast
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
@@ -41,7 +42,6 @@ FAMILY_ROWS = {
     "VER": "pacemaker",
 }
 MAX_FINDINGS = 12
-SAME_FAULT_S = 1.5
 
 
 def _place_finding(finding: Finding) -> ChartEntry:
@@ -93,7 +93,7 @@ def _add_finding(
     track = _choose_track(case.store, lanes[node], finding, frame, began)
     if track is None:
         return None
-    shown = None if lasts else track.find_fault(began, SAME_FAULT_S)
+    shown = None if lasts else track.find_fault(began, SAME_MOMENT_S)
     if shown and _shows_finding(track, shown, finding, began):
         return Anchor(track, min(max(began, shown.began), shown.ended))
     if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_TICK_S:
@@ -112,7 +112,7 @@ def _date_reset(store: Store, node: str, finding: Finding) -> float | None:
     """Return when a host went down according to the timeline, or else the time of its last message."""
     if finding.at is None:
         return None
-    silence = Frame(finding.at - SAME_FAULT_S, max(finding.until or finding.at, finding.at + SAME_FAULT_S))
+    silence = Frame(finding.at - SAME_MOMENT_S, max(finding.until or finding.at, finding.at + SAME_MOMENT_S))
     return next((entry.ts for entry in list_entries(store, SUDDEN_ENDS, node, silence)), finding.at)
 
 
@@ -130,7 +130,7 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
     distance = min(abs(period.began - at), abs(period.ended - at))
     if isinstance(period.proof, dict):
         return distance <= SAME_TICK_S
-    return distance <= SAME_FAULT_S and not _place_finding(finding).label
+    return distance <= SAME_MOMENT_S and not _place_finding(finding).label
 
 
 def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame, at: float) -> Track | None:
@@ -142,7 +142,7 @@ def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame,
         )
     ):
         return own
-    if finding.daemon and any(one.kind == "daemon" and one.find_fault(at, SAME_FAULT_S) for one in lane.tracks):
+    if finding.daemon and any(one.kind == "daemon" and one.find_fault(at, SAME_MOMENT_S) for one in lane.tracks):
         return None
     if finding.operation and finding.resources:
         return lane.add_track(Track("resource", name_all(names), [], tuple(names)))

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report import facts
-from pcmklog.report.chart.content.faults import SAME_FAULT_S
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
@@ -86,7 +86,7 @@ def add_faulty_steps(lane: LaneDraft, column: Column, broken: ArrowDraft | None,
     rows = []
     for title, mark in column.list_marked():
         period = _draw_fault(column, column.cells[title], mark)
-        is_in_order = any(abs(at - period.ended) <= SAME_FAULT_S for at in in_order)
+        is_in_order = any(abs(at - period.ended) <= SAME_MOMENT_S for at in in_order)
         if frame.overlaps(period.began, period.ended) and not (is_in_order or _is_shown(lane, period)):
             rows.append(Track("unit", compose(title.template, subject=title.subject), stack_periods(frame, [period])))
     for row in rows[:MAX_FAULT_ROWS]:
@@ -110,5 +110,5 @@ def _draw_fault(column: Column, cell: Cell, mark: Mark) -> Period:
 def _is_shown(lane: LaneDraft, period: Period) -> bool:
     """Return whether a row has a red bar at the moment of a fault, or a red wait that ends with it."""
     tracks = (track for track in list_tracks(lane.tracks) if track.kind != "membership")
-    faults = filter(None, (track.find_fault(period.ended - SAME_TICK_S, SAME_FAULT_S) for track in tracks))
+    faults = filter(None, (track.find_fault(period.ended - SAME_TICK_S, SAME_MOMENT_S) for track in tracks))
     return any(period.is_moment or fault.kind == "waiting" for fault in faults)
