@@ -1,5 +1,6 @@
 """Word the tooltips of bars and marks.  The last line has the time, which a script can convert to another zone."""
 
+from pcmklog.common.windows import MINUTE_S
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.chart.layout.axis import SECOND
@@ -19,7 +20,7 @@ def get_shown_period(bar: PlacedBar, scale: ChartScale) -> Period | None:
 def _format_duration(period: Period) -> str:
     """Return the length of a period, without a fraction if both ends are whole seconds."""
     seconds = (period[1] - period[0]) / SECOND
-    if any(at % SECOND for at in period) or seconds >= wording.MINUTE:
+    if any(at % SECOND for at in period) or seconds >= MINUTE_S:
         return wording.format_exact_duration(seconds)
     return f"about {seconds:.0f} s"
 
