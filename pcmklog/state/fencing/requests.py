@@ -10,6 +10,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.common.windows import FENCING_RESULT_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
+from pcmklog.state.config.cluster_windows import find_fencing_result_s
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.nodes.returns import STARTS, read_returns
@@ -135,13 +136,14 @@ class Request:
             return False
         return row.ts - self.closed >= FENCING_RESULT_S and self.is_done
 
-    def is_continued_by(self, row: FencingLine) -> bool:
-        """Return whether a line without an operation id is about this request."""
+    def is_continued_by(self, row: FencingLine, result_s: float) -> bool:
+        """Return whether a line without an operation id is about this request, whose result can take `result_s`."""
         last = self.rows[-1].ts
         if row.ts is None or last is None:
             return True
         if self.closed is None:
-            return row.ts - last < FENCING_RESULT_S
+            # A long timeout explains a late result, but does not make a later request the same one.
+            return row.ts - last < (FENCING_RESULT_S if row.kind in REQUEST_KINDS else result_s)
         return (row.kind not in REQUEST_KINDS and row.ts - last < SAME_RESULT_S) or row.kind == "fencing.gave_up"
 
 
@@ -227,7 +229,7 @@ def list_requests(store: Store) -> list[Request]:
         if row.kind not in EVIDENCE_RANKS:
             continue
         mine = by_target.setdefault(row.target, [])
-        request = _find_request(mine, row)
+        request = _find_request(mine, row, find_fencing_result_s(store))
         if request is None or was_withdrawn(store, request, row):
             request = Request(row.target)
             mine.append(request)
@@ -285,15 +287,15 @@ def _index_joins(store: Store) -> TimeIndex:
     return TimeIndex(event for event in store.events("controller.state") if event.fields.get("to") == "S_NOT_DC")
 
 
-def _find_request(known: list[Request], row: FencingLine) -> Request | None:
+def _find_request(known: list[Request], row: FencingLine, result_s: float) -> Request | None:
     if not known:
         return None
     if row.operation:
         same = next((request for request in reversed(known) if request.operation == row.operation), None)
-        free = known[-1] if not known[-1].operation and known[-1].is_continued_by(row) else None
+        free = known[-1] if not known[-1].operation and known[-1].is_continued_by(row, result_s) else None
         # Ids repeat in logs whose owner has replaced them by a constant.
         return free if same is None or (free and same.was_done_before(free.rows[0])) else same
-    return known[-1] if known[-1].is_continued_by(row) else None
+    return known[-1] if known[-1].is_continued_by(row, result_s) else None
 
 
 def _date_returns(store: Store, found: list[Request]) -> None:

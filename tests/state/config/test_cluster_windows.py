@@ -9,6 +9,7 @@ from pcmklog.state.config.cluster_windows import (
     find_join_s,
     find_loss_detection_s,
 )
+from pcmklog.state.fencing.requests import read_fencings
 from tests.support.logs import loaded
 
 REQUEST = "a crmd[7]:   notice: Executing reboot fencing operation (9) on b (timeout=900000)\n"
@@ -40,3 +41,17 @@ def test_a_window_covers_the_configured_timeout(tmp_path, totem, properties, exp
     store = load_cluster(tmp_path, totem, properties)
     finders = (find_loss_detection_s, find_fence_action_s, find_fencing_result_s, find_join_s)
     assert tuple(find(store) for find in finders) == expected
+
+
+@pytest.mark.parametrize(
+    ("timeout", "later_line", "outcomes"),
+    [
+        ("900s", RESULT, ["succeeded"]),
+        ("60s", RESULT, ["no result", "succeeded"]),
+        ("900s", REQUEST, ["no result", "no result"]),
+    ],
+)
+def test_a_late_result_belongs_to_its_request_if_the_timeout_allows_it(tmp_path, timeout, later_line, outcomes):
+    log = f"Nov  2 10:00:00 {REQUEST}Nov  2 10:05:00 {later_line}"
+    store = load_cluster(tmp_path, properties={"stonith-timeout": timeout}, log=log)
+    assert [row.outcome for row in read_fencings(store)] == outcomes

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.common.windows import FENCING_RESULT_S, ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.sequences.faults import SequenceFault
 from pcmklog.model import Finding
@@ -12,6 +12,7 @@ from pcmklog.report.data.step_table.column import Absence, Cell, Column, Mark, T
 from pcmklog.report.data.step_table.milestones import describe_end, find_milestone
 from pcmklog.report.narrative.prose import compose
 from pcmklog.report.sequences.timing import format_seconds
+from pcmklog.state.config.cluster_windows import find_fencing_result_s
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.sequences.daemon_run import DaemonRunRow
 from pcmklog.state.sequences.draft import Deviation
@@ -158,9 +159,8 @@ def _mark_silence(column: Column, run: DaemonRunRow) -> Cell:
     """Return the cell for a daemon that ended without a message.  The time of its end is only a lower bound."""
     since = coalesce(run.ended, column.sequence.ended)
     succeeded = (one for one in read_fencings(column.store) if one.target == run.node and one.outcome == "succeeded")
-    fencing = next(
-        (one for one in succeeded if since - ROUNDING_S <= coalesce(one.ended, -inf) <= since + FENCING_RESULT_S), None
-    )
+    until = since + find_fencing_result_s(column.store)
+    fencing = next((one for one in succeeded if since - ROUNDING_S <= coalesce(one.ended, -inf) <= until), None)
     if fencing:
         title, cell = FENCED, Cell(fencing.ended, fencing.events[0])
     else:

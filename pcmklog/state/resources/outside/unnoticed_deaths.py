@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import OPERATION_S, ROUNDING_S, USUAL_MONITOR_S
+from pcmklog.common.windows import OPERATION_S, ROUNDING_S, SAME_RESULT_S, USUAL_MONITOR_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -246,7 +246,8 @@ def _explain(store: Store, death: UnnoticedDeath) -> UnnoticedDeath | None:
 
 def _is_overdue(store: Store, death: UnnoticedDeath, monitors: Sequence[Operation]) -> bool:
     """Return whether the cluster's log of the node goes on beyond the time at which a monitor had to fail."""
-    due = death.failed.ts + max(one.interval_ms for one in monitors) / 1000 + OPERATION_S
+    run_s = max(OPERATION_S, *(one.timeout_ms / 1000 + SAME_RESULT_S for one in monitors))
+    due = death.failed.ts + max(one.interval_ms for one in monitors) / 1000 + run_s
     is_unseen = death.last is not None and death.unseen_until == inf
     return is_unseen and find_coverage(store).covers(due, 0.0, death.failed.node)
 
