@@ -18,7 +18,7 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.reactions.history import add_origins, list_plan_decisions
-from pcmklog.state.reactions.model import Decision
+from pcmklog.state.reactions.model import Decision, OptionValue
 from pcmklog.state.resources.transition_results import REQUEST, ActionResult, Execution, list_executions
 from pcmklog.state.resources.transitions import LogPosition, Move, Transition, count_earlier
 from pcmklog.store import Row, Store
@@ -287,7 +287,8 @@ def _describe_move_decisions(store: Store, transition: Transition) -> Iterator[s
     alike: dict[tuple[object, ...], list[Decision]] = {}
     for decision in list_plan_decisions(store, transition):
         reaction = decision.reaction
-        if reaction.kind == "move":
+        is_by_default = all(isinstance(setting, OptionValue) and setting.is_default for setting in decision.settings)
+        if reaction.kind == "move" and not is_by_default:  # a default does not explain why anything had to move
             alike.setdefault((decision.entry, reaction.node, reaction.target, decision.settings), []).append(decision)
     for decisions in alike.values():
         decision = add_origins(store, decisions[0])._replace(origins=())  # it drops the settings that need an origin

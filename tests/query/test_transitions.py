@@ -158,6 +158,7 @@ def test_a_recovery_that_was_stopped_does_not_repeat_the_failure_before_it():
     assert "app2: The node rejoined the cluster" in why
     assert "move orders-ip and api from app1 to app2 because location constraint orders-home" in why
     assert "Peer " not in why
+    assert not any("the default" in step.text for plan in asked(late, "8") for step in plan.why)
 
 
 @pytest.mark.slow
