@@ -9,6 +9,7 @@ from pcmklog.rules.advice.render import DANGER
 from pcmklog.words import COMMAND
 
 HAS_CAUTION = "The full step below has a caution."
+RUN_COMMAND_ON = "Run this command on"
 USUAL_LENGTH = 260  # characters; only the instructions up to the first change may take more
 MAX_COMMAND = 50  # characters of a check that is quoted
 
@@ -48,7 +49,13 @@ def _list_excerpts(step: AdviceStep, lines: Sequence[str]) -> Iterator[str]:
         commands = [*takewhile(_is_command, lines[place + 1 :])]
         is_check = bool(step.effect) and len(commands) == 1 and commands[0] not in changes
         is_quoted = is_check and len(commands[0]) <= MAX_COMMAND
-        yield f"{excerpt}. Check with {commands[0]}." if is_quoted else f"{excerpt}."
+        # The check of a known problem points to its command, which does not follow in a summary.
+        excerpt, _, node = excerpt.partition(f". {RUN_COMMAND_ON} ")
+        where = f" on {node}" if node else ""
+        if is_quoted:
+            yield f"{excerpt}. Check with {commands[0]}{where}."
+        else:
+            yield f"{excerpt}. Do this{where}." if node else f"{excerpt}."
 
 
 def _cut_after_instruction(line: str, step: AdviceStep) -> str:

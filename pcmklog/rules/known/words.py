@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, list_marks, write_plain_step
 from pcmklog.rules.advice.render import fill_command
+from pcmklog.rules.advice.summaries import RUN_COMMAND_ON
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
 from pcmklog.words import NOBODY, fill_placeholders, full_stop
@@ -65,7 +66,7 @@ def write_check(problem: Problem, values: Mapping[str, str]) -> str:
     if not problem.command:
         return check and full_stop(check)
     check, place = check or "Check for this problem", problem.on or known.get("node")
-    sentence = f"{full_stop(check)} Run this command on {place}:" if place else f"{check}:"
+    sentence = f"{full_stop(check)} {RUN_COMMAND_ON} {place}:" if place else f"{check}:"
     return f"{sentence}\n`{fill_command(problem.command, known.get)}`"
 
 

@@ -23,6 +23,8 @@ def render(template):
     ("template", "summary"),
     [
         ("[reads] Check the path:\n@show-path", "Check the path. Check with `namei -l /srv`."),
+        ("[reads] Check the disk. Run this command on n2:\n`lsblk`", "Check the disk. Check with `lsblk` on n2."),
+        (f"[reads] Check the disk. Run this command on n2:\n`ls {'/srv' * 20}`", "Check the disk. Do this on n2."),
         ("[changes] Open the directory:\n@open-shared-memory", "Open the directory."),
         (f"[changes] Open the directory:\n@open-shared-memory\n{LONG_CHECK}", "Open the directory."),
         ("[changes] Open it:\n@open-shared-memory\n[reads] Then look again.", "Open it. Then look again."),
