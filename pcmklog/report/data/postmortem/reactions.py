@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator
 from pcmklog.incidents.impact.decisions import ToldDecision, identify_setting, is_rare, is_unusual, weigh_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.data.postmortem.types import DecidingSetting, Entry, make_entry
-from pcmklog.report.narrative.clauses.decisions import describe_decision
+from pcmklog.report.narrative.clauses.decisions import MAX_SETTINGS, describe_decision
 from pcmklog.state.reactions.model import Constraint, Decision, Origin, Setting
 from pcmklog.words import format_iso
 
@@ -22,10 +22,10 @@ def write_decisions(
         new = [setting for setting in decision.settings if identify_setting(setting) not in known]
         known.update(map(identify_setting, new))
         sentence = describe_decision(decision, told.resources)
-        line = next((read_line(setting.proof) for setting in new if setting.proof), None)
+        proofs = dict.fromkeys(setting.proof for setting in new[:MAX_SETTINGS] if setting.proof)
         entry = make_entry(
             sentence,
-            [line._asdict()] if line else [],
+            [line._asdict() for line in map(read_line, proofs) if line],
             at=format_iso(decision.reaction.ts),
             basis="inferred",
         )
