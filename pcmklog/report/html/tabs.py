@@ -34,7 +34,7 @@ def get_tabs(report: Report) -> Tabs:
 def has_cluster_tab(report: Report) -> bool:
     """Return whether the tab Cluster has anything to show."""
     tabs = get_tabs(report)
-    has_entries = bool(tabs["fencing"]["rows"] or tabs["membership"]["rows"] or list_failovers(report))
+    has_entries = bool(tabs["fencing"]["rows"] or tabs["membership"]["rows"] or list_outages(report))
     return has_entries or any(facts.get_rows(report, key) for key in ("questions", "invariants", "memberships"))
 
 
@@ -52,11 +52,10 @@ def count_events(report: Report, selection: EventSelection) -> int:
     return selection["left_out"] + sum(events[number]["count"] for number in selection["rows"])
 
 
-def list_failovers(report: Report) -> list[OutageTabRow]:
-    """Return the outages after which a service ran on another node, in order of time."""
+def list_outages(report: Report) -> list[OutageTabRow]:
+    """Return the outages of all services in order of time."""
     outages = (outage for service in get_tabs(report)["services"] for outage in service["outages"])
-    moved = (outage for outage in outages if outage["up"] and outage["target"] not in (None, outage["source"]))
-    return sorted(moved, key=lambda outage: outage["down"])
+    return sorted(outages, key=lambda outage: outage["down"])
 
 
 def select_cards(nodes: Sequence[NodeTab]) -> list[NodeTab]:

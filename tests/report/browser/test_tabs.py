@@ -111,12 +111,12 @@ def list_hosts(record, group, span):
 
 def assert_failovers_agree(record, rows):
     """Each failover ended on the node and at the time that the lab recorded, and lasted as long as the row says."""
-    assert len(rows) > 5
-    for row in rows:
+    moves = [row for row in rows if row["cells"][3] != row["cells"][4]]
+    assert len(moves) > 5
+    for row in moves:
         down, up = map(read_time, row["times"])
-        when, _, service, source, target, duration, _ = row["cells"]
+        when, _, service, _, target, duration, _ = row["cells"]
         (group,) = record.find_groups([service])
-        assert source != target
         assert target in list_hosts(record, group, Span(up, up).widen(record.slack_s)), row
         gaps = record.list_outages(group)
         assert any(abs(gap.until - up) <= record.slack_s for gap in gaps), row
@@ -132,7 +132,7 @@ def check_cluster_tab(reader, trial):
     membership = read_rows(reader, '[aria-label="Membership and shutdowns"]')
     assert_rows_agree(trial, membership, hosts.check_boots, hosts.check_shutdowns, hosts.check_power_losses)
     assert len(read_rows(reader, "table.asked")) == len(trial.truth["fencings"])
-    assert_failovers_agree(Record(trial.truth), read_rows(reader, '[aria-label="Failovers and moves"]'))
+    assert_failovers_agree(Record(trial.truth), read_rows(reader, '[aria-label="Failovers, moves and stops"]'))
 
 
 def check_nodes_tab(reader, trial):
