@@ -67,6 +67,14 @@ def test_the_end_of_summer_time_is_converted_in_both_directions(reader, tmp_path
     assert CLOCK.findall(reader.read(".of-impact p")[0])[-1] == expected[-1]
 
 
+def test_the_period_of_the_incidents_and_the_tooltips_follow_a_zone_in_which_the_logs_cross_midnight(reader):
+    reader.open(render(analyze([SAMPLES / "trials/trio"], jobs=1), "html"), query="?zone=UTC-02:20")
+    period = "began on 2026-12-28 between 23:45:11 and 2026-12-29 00:19:14 UTC-02:20"
+    assert period in reader.read("#overview .short-answer")[0]
+    tooltip = reader.evaluate("document.querySelector('.chart-bar[title*=\"Link 0 from oslo\"]').title")
+    assert {time[:4] for time in CLOCK.findall(tooltip)} == {"23:5"}
+
+
 def test_a_log_message_in_a_title_keeps_its_time(reader):
     report = deepcopy(analyze_sample(LATE_DATABASE))
     quote = "the lease of 2026-12-26 09:00:00 ended at 10:52:33"

@@ -50,13 +50,12 @@ export async function drawChartImage(chart) {
   copy.querySelector(".chart-save")?.remove();
   addExplanations(copy, chart);
   copy.style.cssText = `width:${IMAGE_WIDTH}px;margin:0;box-shadow:none`;
-  const styles = findAll("style").map((sheet) => sheet.textContent).join("\n");
+  /* The picture is for a document or an email, so the dark colours get a condition that is never true. */
+  const styles = findAll("style").map((sheet) => sheet.textContent).join("\n").replace(/prefers-color-scheme: ?dark/gu, "max-width: 0");
   const stage = make("div", "", copy);
   stage.style.cssText = "position:fixed;top:0;left:-9999px";
   document.body.append(stage);
   const height = Math.ceil(copy.getBoundingClientRect().height);
-  const theme = getComputedStyle(copy);
-  for (const name of new Set(styles.match(/--[\w-]+(?=:)/gu))) copy.style.setProperty(name, theme.getPropertyValue(name));
   stage.remove();
   const serializer = new XMLSerializer();
   const content = serializer.serializeToString(make("style", "", styles)) + serializer.serializeToString(copy);

@@ -2,6 +2,7 @@
 import { readParameter, readRange } from "./address.js";
 import { byId } from "./dom.js";
 import { readFilter } from "./filter.js";
+import { ANCHOR } from "./query.js";
 import { formatIso } from "./time.js";
 
 /** @param {string} word */
@@ -15,12 +16,15 @@ const quotePath = (path) => quoteForShell(path.replace(/^-/u, "./-"));
 
 const nameBundle = () => quotePath(byId("log").dataset.bundle || "BUNDLE");
 
+/** The command searches whole lines, in which a space precedes the message. @param {import("./query.js").Term} term */
+const writePattern = ({ source, isPattern }) => (isPattern ? source.replace(ANCHOR, String.raw`(?:^|\s)`) : source);
+
 /** The same search in the whole bundle. @param {import("./query.js").Query} query */
 export function writeSearchCommand(query) {
   const [since = "", until = ""] = readRange()?.map(formatIso) ?? [];
   const file = readParameter("file");
   const options = [
-    ...query.terms.map((term) => [term.isExcluded ? "exclude" : "grep", term.source]),
+    ...query.terms.map((term) => [term.isExcluded ? "exclude" : "grep", writePattern(term)]),
     ["node", readFilter(query, "node")],
     ["daemon", readFilter(query, "program")],
     ["min-severity", readFilter(query, "level")],

@@ -119,7 +119,7 @@ export class LogView {
       this.#searched = null;
       try {
         const query = parseQuery(typed);
-        const matches = await matchTerms(this.#table.texts, query.terms);
+        const matches = await matchTerms(this.#table, query.terms);
         if (turn === this.#turn) [this.#query, this.#matches, this.#searched] = [query, matches, typed];
       } catch (error) {
         problem = /** @type {Error} */ (error).message;

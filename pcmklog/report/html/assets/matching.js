@@ -1,4 +1,6 @@
 /* Find the lines that have the terms of a search.  A reader's own expressions run in a worker, which can be stopped. */
+import { ANCHOR } from "./query.js";
+import { findMessageStart } from "./table.js";
 
 /**
  * @typedef {import("./query.js").Term} Term
@@ -12,8 +14,12 @@ let worker = null;
 /** @type {(() => void) | null} */
 let cancelSearch = null;
 
-/** The worker runs this too, so it uses nothing outside of itself. @param {string[]} texts @param {Term[]} terms @returns {Matches} */
-function scan(texts, terms) {
+/**
+ * The worker runs this too, so it uses nothing outside of itself.
+ * With `starts`, an expression is also tried on the message alone, because the page does not show the header as it was logged.
+ * @param {string[]} texts @param {{terms: Term[], starts?: Uint32Array}} search @returns {Matches}
+ */
+function scan(texts, { terms, starts }) {
   const passes = new Uint8Array(texts.length).fill(1);
   const spans = [];
   for (const { source, isPattern, isExcluded } of terms) {
@@ -21,11 +27,13 @@ function scan(texts, terms) {
     const own = isPattern && !isExcluded ? new Uint32Array(2 * texts.length) : null;
     for (let row = 0; row < texts.length; row += 1) {
       if (!passes[row]) continue;
-      const hit = own && pattern.exec(texts[row]);
-      if ((own ? Boolean(hit) : pattern.test(texts[row])) === isExcluded) passes[row] = 0;
+      let hit = pattern.exec(texts[row]);
+      const start = !hit && isPattern && starts ? starts[row] : 0;
+      if (start) hit = pattern.exec(texts[row].slice(start));
+      if (Boolean(hit) === isExcluded) passes[row] = 0;
       if (own && hit) {
-        own[2 * row] = hit.index;
-        own[2 * row + 1] = hit.index + hit[0].length;
+        own[2 * row] = start + hit.index;
+        own[2 * row + 1] = start + hit.index + hit[0].length;
       }
     }
     if (own) spans.push(own);
@@ -50,10 +58,13 @@ function startWorker(texts) {
   return started;
 }
 
-/** A new search ends the one before it, which is then rejected. @param {string[]} texts @param {Term[]} terms @returns {Promise<Matches>} */
-export function matchTerms(texts, terms) {
+/** A new search ends the one before it, which is then rejected. @param {import("./table.js").Table} table @param {Term[]} terms @returns {Promise<Matches>} */
+export function matchTerms(table, terms) {
+  const { texts } = table;
   cancelSearch?.();
-  if (!terms.some((term) => term.isPattern)) return Promise.resolve(scan(texts, terms));
+  if (!terms.some((term) => term.isPattern)) return Promise.resolve(scan(texts, { terms }));
+  const hasAnchor = terms.some((term) => term.isPattern && term.source.match(ANCHOR));
+  const starts = hasAnchor ? Uint32Array.from(texts, (_, row) => findMessageStart(table, row)) : undefined;
   return new Promise((resolve, reject) => {
     const own = (worker ??= startWorker(texts));
     const timer = setTimeout(() => fail(`The expression was stopped after ${LIMIT_S} s. Try a simpler one.`), LIMIT_S * 1000);
@@ -71,7 +82,7 @@ export function matchTerms(texts, terms) {
       cancelSearch = null;
       resolve(data);
     };
-    own.postMessage(terms);
+    own.postMessage({ terms, starts });
   });
 }
 

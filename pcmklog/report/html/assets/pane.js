@@ -9,7 +9,7 @@ import { chooseNeighbour, findStory } from "./story.js";
 const TABS = ["log", "files", "leads"];
 
 /** Return the open tab; nothing if the pane is closed, as it is unless the address asks for a tab or for lines. */
-function findTab() {
+export function findTab() {
   const asked = readParameter("tab");
   if (asked) return TABS.includes(asked) ? asked : "";
   return location.hash === "#log" || asksForLines() ? "log" : "";

@@ -9,6 +9,8 @@ import { LEVELS } from "./table.js";
 
 const TOKEN = /(-(?=[^\s-]))?(?:"([^"]+)"(?!\S)|\/((?:\\.|[^/\\])+)\/(?!\S)|(\S+))/gu;
 const FIELD = /^(node|program|level):(.+)$/iu;
+/** A `^` that is neither escaped nor the negation of a character class. */
+export const ANCHOR = /(?<![[\\])\^/gu;
 
 /** In a form that RE2 reads too. @param {string} text */
 const escapeText = (text) => text.replace(/[\\^\]]/gu, "\\$&").replace(/[.*+?(){}|$[]/gu, "[$&]");
@@ -28,6 +30,13 @@ function findLevel(word) {
   const level = LEVELS.find((one) => name.startsWith(one) || (name.length > 2 && one.startsWith(name)));
   if (!level) throw new Error(`"${word}" is not a level. Use one of ${LEVELS.join(", ")}.`);
   return level;
+}
+
+/** Return a search without its filters of these names. @param {string} typed @param {string[]} names */
+export function removeFilters(typed, names) {
+  const tokens = typed.match(TOKEN) ?? [];
+  const kept = tokens.filter((token) => !names.includes(FIELD.exec(token)?.[1].toLowerCase() ?? ""));
+  return kept.length === tokens.length ? typed : kept.join(" ");
 }
 
 /** Throws an Error with a sentence for the reader if an expression or a filter is not valid. @param {string} typed @returns {Query} */

@@ -4,6 +4,7 @@ import { followAddress, navigate, readParameters, readRange } from "./address.js
 import { followMoment } from "./axes.js";
 import { openLine } from "./citations.js";
 import { byId, findAll, findTarget, makeButton } from "./dom.js";
+import { findTab } from "./pane.js";
 import { findStory } from "./story.js";
 import { formatIso } from "./time.js";
 import { drawBars, drawDensity } from "./timeline-bars.js";
@@ -86,7 +87,8 @@ class Timeline {
     const half = Math.max((to - from) / 2, 5);
     const replace = performance.now() - this.movedAt < BURST_MS;
     this.movedAt = performance.now();
-    navigate({ from: formatIso(Math.max(middle - half, 0)), to: formatIso(Math.min(middle + half, 1e14)), line: "", at: "", file: "", tab: "log" }, { replace });
+    const tab = findTab() || "none"; // a range alone would open the pane, which covers the plot in a narrow window
+    navigate({ from: formatIso(Math.max(middle - half, 0)), to: formatIso(Math.min(middle + half, 1e14)), line: "", at: "", file: "", tab }, { replace });
   }
 
   /** @param {string} how @param {number} pivot The share of the axis that keeps its time. */

@@ -18,7 +18,7 @@ const SYSLOG_DATE = String.raw`\b[A-Z][a-z]{2} +\d\d? `; /* Only logs write "Dec
 const OTHER_ZONE = String.raw` ?(?:[+-]\d\d:?\d\d(?![:\d])|Z\b|UTC[+-]|[A-Z]{2,4}T\b)`;
 const TOKEN = new RegExp(
   String.raw`(?<quoted>"[^"]*"|“[^”]*”|\x60[^\x60]*\x60)|(?<![\w:/=-]|${SYSLOG_DATE})(?:` +
-    String.raw`(?:(?<day>${DATE})(?<joint> | at |, at | from ))?(?<clock>(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{3})?)?)(?!\w|[:.]\d)` +
+    String.raw`(?:(?<day>${DATE})(?<joint> | at |, at | from | between ))?(?<clock>(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{3})?)?)(?!\w|[:.]\d)` +
     String.raw`|(?<date>${DATE})(?![\w-]))(?:(?<zone> ${REPORT_ZONE_NAME})|(?<foreign>${OTHER_ZONE}))?`,
   "gu",
 );
@@ -95,7 +95,7 @@ function convertChildren(parent, scope) {
 /** @param {HTMLElement} element @param {Day | null} outer */
 function convertElement(element, outer) {
   const scope = element.dataset.day === undefined ? outer : describeDay(Date.parse(element.dataset.day));
-  if (element.matches(".span .strip > [title]")) element.title = convertText(element.title, scope);
+  if (element.matches(".span .strip > [title], .chart-bar[title]")) element.title = convertText(element.title, scope);
   if (element.matches("time[datetime]")) convertTimeElement(element, scope);
   else if (element.matches(".zone-name")) element.textContent = ZONE;
   else convertChildren(element, scope);
