@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers import daemons
@@ -31,8 +32,7 @@ PACKAGE_TOOL = compile_lazily(r"(?:apt(?:-get|itude)?|dpkg|dnf|yum|zypper|rpm)\s
 NAME = compile_lazily(r"[a-z0-9]+(?:[-_][a-z0-9]+)*")
 WORD = compile_lazily(r"[\w.-]+")
 PATH = compile_lazily(r"/[\w.@+-]+(?:/[\w.@+-]+)+")
-COMMAND_S = 30.0  # from a command to its effect
-PACKAGE_TOOL_S = 1800.0
+PACKAGE_TOOL_S = 1800.0  # from the command of a package manager to its last change of a package
 
 
 class ClusterNames:
@@ -101,7 +101,7 @@ def _drop_echoes(activities: Sequence[Activity]) -> list[Activity]:
     kept = []
     for activity in activities:
         if activity.kind == "command" and activity.is_anonymous:
-            recent = named.between([activity.node or ""], activity.ts - COMMAND_S, activity.ts + 1)
+            recent = named.between([activity.node or ""], activity.ts - COMMAND_EFFECT_S, activity.ts + 1)
             origins = (row.activity for row in recent if row.activity not in echoed)
             if origin := next((other for other in origins if _has_words(other.subject, activity.subject)), None):
                 echoed.add(origin)
@@ -153,5 +153,5 @@ def _index_linked_commands(store: Store) -> TimeIndex:
 
 def follows_command(store: Store, nodes: Iterable[str], ts: float, kind: str) -> bool:
     """Return whether the timeline has a command of a kind of `kinds.toml` on these nodes shortly before a time."""
-    recent = _index_linked_commands(store).between(nodes, ts - COMMAND_S, ts + 1)
+    recent = _index_linked_commands(store).between(nodes, ts - COMMAND_EFFECT_S, ts + 1)
     return any(is_command_of_kind(text, kind) for row in recent for text in _list_simple_commands(row.activity))

@@ -11,7 +11,6 @@ from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.pipeline import examine, explain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
-from pcmklog.report.chart.content.tracks import ALIKE_S
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.narrative.prose import locate
 from pcmklog.timeline.build import read_timeline
@@ -115,7 +114,7 @@ def list_outage_edges(chart):
         bars = [bar for bar in row["bars"] if bar["kind"] in ("fault", "planned") or bar.get("is_estimate")]
         for before, bar in zip([None, *bars], bars, strict=False):
             # Services with the same course share a row, whose bars span those of all.
-            slack = ALIKE_S if len(names) > 1 else ROUNDING_S
+            slack = SAME_MOMENT_S if len(names) > 1 else ROUNDING_S
             common = {"names": names, "slack": slack, "is_red": bar["kind"] != "planned", "bar": bar}
             if not (before and before["kind"] == "waiting" and before["ended"] == bar["began"]):
                 yield {"edge": "down", "at": seconds(bar["began"]), **common}

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from pcmklog.store import Store
 
 FINAL_FOCUS_S = 60.0  # before the end of the logs, which is the focus where nothing was found
-AFTERWARDS_S = 600.0
+LEADS_AFTER_INCIDENT_S = 600.0  # after an incident, in which its leads are still searched for
 RESTORING = ("clears_failures", "reboots", "starts_or_stops_unit", "fences")  # kinds of commands
 MAX_NAMED = 5
 
@@ -161,7 +161,7 @@ def _list_afterwards(
     since = _date_failure(incident.began, findings)
     ended = incident.recovered or incident.ended or since
     later = (max(one.began - COMMAND_EFFECT_S, ended) for one in incidents if one.began and one.began > ended)
-    until = inf if incident.is_open else min([ended + AFTERWARDS_S, *later])
+    until = inf if incident.is_open else min([ended + LEADS_AFTER_INCIDENT_S, *later])
     changing = {one.activity for one in read_change_history(store).list_between(since, until) if one.kind != "ran"}
     typed = read_typed_commands(store, since, until, None)[::-1]
     acts = [

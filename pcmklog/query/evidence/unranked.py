@@ -14,7 +14,7 @@ from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.model import Evidence, Finding
 from pcmklog.parsers.daemons import get_family
-from pcmklog.query.evidence.select import AFTERWARDS_S, Choice, find_report
+from pcmklog.query.evidence.select import LEADS_AFTER_INCIDENT_S, Choice, find_report
 from pcmklog.query.evidence.types import UnrankedLists, UnrankedRow
 from pcmklog.query.examined import Examined
 from pcmklog.query.timeline.brief_lines import condense_lines
@@ -36,7 +36,9 @@ def collect_unranked(done: Examined, choice: Choice) -> UnrankedLists | None:
     """Return the lists for an incident or a time range; None if the subject has no time."""
     if choice.span:
         since, until = choice.span
-        return _collect_entries(done.store, _select_usual(done.store, since, until), since, until + AFTERWARDS_S)
+        return _collect_entries(
+            done.store, _select_usual(done.store, since, until), since, until + LEADS_AFTER_INCIDENT_S
+        )
     incident = choice.incident
     if incident is None or incident.began is None:
         return None
@@ -46,7 +48,9 @@ def collect_unranked(done: Examined, choice: Choice) -> UnrankedLists | None:
         entries = Selection(store, report).entries
     else:
         entries = _select_usual(store, incident.began - LOG_MARGIN_S, ended + LOG_MARGIN_S)
-    lists = _collect_entries(store, entries, incident.began, inf if incident.is_open else ended + AFTERWARDS_S)
+    lists = _collect_entries(
+        store, entries, incident.began, inf if incident.is_open else ended + LEADS_AFTER_INCIDENT_S
+    )
     failure = _find_first_failure([finding for finding in findings if finding.id in incident.findings])
     node = failure.node if failure and failure.node != NOBODY else None
     at = max(incident.began, failure.at or -inf) if failure else incident.began

@@ -2,6 +2,7 @@
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.common.windows import COMMAND_EFFECT_S
 from pcmklog.incidents.grouping.period import find_period, find_places
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
@@ -10,7 +11,6 @@ from pcmklog.report.narrative.nouns import add_noun
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.commands import COMMAND_S
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.joins import JOINS
 from pcmklog.timeline.selection import fold_repeats, select_period
@@ -69,7 +69,7 @@ def _find_lead(entries: Sequence[Entry], fencing: Entry, earlier: Iterable[int])
     for place in earlier:
         entry, kind = entries[place], load_kinds()[entries[place].kind]
         if kind.subject == "administration":
-            if since - entry.ts <= COMMAND_S:
+            if since - entry.ts <= COMMAND_EFFECT_S:
                 yield place
             return
         if kind.milestone == "up" or entry.kind in (*JOINS, "booted", "service-started"):

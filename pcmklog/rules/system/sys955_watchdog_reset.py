@@ -102,7 +102,7 @@ SERVANTS = {"cluster": "Corosync", "pcmk": "Pacemaker"}
     ),
 )
 def watchdog_reset(store: Store) -> Iterator[Finding]:
-    """Report that a watchdog reset a node or was about to; a node's lines within two minutes are one finding."""
+    """Report that a watchdog reset a node or was about to; a node's lines within five minutes are one finding."""
     yield from _near(store)
     for node, rows in group_rows(store.rows(QUERY), "node").items():
         for group in split_runs(rows, lambda last, row: measure_gap(last.ts, row.ts) < EPISODE_GAP_S):

@@ -6,6 +6,7 @@ from heapq import heappop, heappush
 from itertools import pairwise
 from typing import NamedTuple, get_args
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.model import Line
 from pcmklog.report.chart.types import BarKind, LaneKind, RowKind
 from pcmklog.report.narrative.prose import Value, compose
@@ -14,7 +15,6 @@ from pcmklog.timeline.phases.model import Frame
 
 Proof = int | Line | Place | None
 """An event, the address of a line, or a line that has already been looked up."""
-ALIKE_S = 2.0  # by which the times of two tracks may differ if they share a row
 SAME_TICK_S = 0.5  # two moments that are closer are drawn as one
 MAX_TITLE_NAMES = 3
 
@@ -204,7 +204,7 @@ def _is_alike(one: Track, other: Track) -> bool:
     return all(
         (first.kind, first.labels, first.is_fault) == (second.kind, second.labels, second.is_fault)
         and max(abs(first.began - second.began), abs(first.ended - second.ended))
-        <= (SAME_TICK_S if first.kind == "event" else ALIKE_S)
+        <= (SAME_TICK_S if first.kind == "event" else SAME_MOMENT_S)
         for first, second in zip(one.periods, other.periods, strict=True)
     )
 
