@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from pcmklog.common.times import is_at_or_after, is_between
+from pcmklog.common.windows import REACTION_S
 from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.causes.grading.open_failures import OF_ONE_RESOURCE
@@ -15,7 +16,6 @@ from pcmklog.report.narrative.clauses.causes import (
     name_cause,
 )
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
-from pcmklog.state.resources.service_outages import REACTION_S
 
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""

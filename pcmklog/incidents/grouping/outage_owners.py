@@ -7,7 +7,7 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import NamedTuple
 
-from pcmklog.common.windows import ELECTION_S, SAME_MOMENT_S, SLOW_REACTION_S
+from pcmklog.common.windows import ELECTION_S, REACTION_S, SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.model import GRAVE, DatedFinding, Finding
@@ -17,9 +17,7 @@ from pcmklog.state.nodes.away import list_nodes_away
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.resources.places import find_places
-from pcmklog.state.resources.service_outages import REACTION_S
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage, date_by_request
-from pcmklog.state.resources.waits import WAITING_S
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
@@ -315,7 +313,7 @@ def _is_about(finding: DatedFinding, outage: Outage) -> bool:
 
 
 def _has_waited(outage: Outage) -> bool:
-    return outage.requested is not None and outage.requested - (outage.stopped or outage.began) >= WAITING_S
+    return outage.requested is not None and outage.requested - (outage.stopped or outage.began) >= REACTION_S
 
 
 def _overlap(one: Outage, other: Outage) -> bool:

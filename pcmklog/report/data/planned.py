@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.common.windows import FAILBACK_S
+from pcmklog.common.windows import FAILBACK_S, REACTION_S
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.findings.evidence import build_evidence_row
@@ -20,7 +20,7 @@ from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
-from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import MOVES, Outage
 from pcmklog.state.unexplained import Stop
 from pcmklog.store import Row, Store

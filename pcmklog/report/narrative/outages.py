@@ -6,7 +6,7 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.common.times import are_near, require_time
-from pcmklog.common.windows import FAILBACK_S, OPERATION_S
+from pcmklog.common.windows import FAILBACK_S, OPERATION_S, REACTION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
@@ -35,7 +35,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
 from pcmklog.state.resources.outage_reasons import find_return_before, was_asked_for
-from pcmklog.state.resources.service_outages import REACTION_S, merge_outages, name_outage
+from pcmklog.state.resources.service_outages import merge_outages, name_outage
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store

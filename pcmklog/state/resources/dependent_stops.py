@@ -2,13 +2,12 @@
 
 from collections.abc import Sequence
 
-from pcmklog.common.windows import FAILBACK_S, ROUNDING_S, SAME_MOMENT_S
+from pcmklog.common.windows import FAILBACK_S, REACTION_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.outage_reasons import was_changed_manually
-from pcmklog.state.resources.service_outages import REACTION_S
 from pcmklog.state.resources.tables import Outage, date_by_request
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.start_failure import FailureKind

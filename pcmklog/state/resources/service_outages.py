@@ -3,14 +3,12 @@
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import REACTION_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.tables import Outage, choose_reason, group_by_service
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store
-
-REACTION_S = 3.0  # from a finding to the stop that it leads to
 
 
 def merge_outages(outages: Iterable[Outage]) -> list[Outage]:

@@ -9,13 +9,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import zip_longest
 from math import inf
 
-from pcmklog.common.windows import NOTABLE_WAIT_S
+from pcmklog.common.windows import NOTABLE_WAIT_S, REACTION_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.resources.activities import Activities, Track, Wait, WaitKind, index_activities
 from pcmklog.state.resources.tables import IN_PLACE
 from pcmklog.store import Row, Store
 
-WAITING_S = 5.0  # the cluster plans a start in less
 WAIT_HANDOVER_S = 2.0  # from the end of one activity to the start of what waited for it
 HANDOVER_SKEW_S = 0.5  # by which the clocks of two nodes may put these in the wrong order
 MAX_CHAIN, MAX_PARALLEL = 50, 20  # operations of other resources that are followed back, and compared at each step
@@ -52,8 +51,8 @@ def split_outage(outage: Row, activities: Activities) -> list[Wait]:
 
 def _list_phases(outage: Row) -> Iterator[Wait]:
     idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
-    has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
-    has_stalled = outage.stalled is not None and outage.resumed - max(outage.stalled, idle_since) >= WAITING_S
+    has_waited = outage.requested is not None and outage.requested - idle_since >= REACTION_S
+    has_stalled = outage.stalled is not None and outage.resumed - max(outage.stalled, idle_since) >= REACTION_S
     marks: Sequence[tuple[WaitKind, float | None, str, int | None]] = (
         ("detection", outage.noticed, outage.resource, outage.began_event),
         ("stop", outage.stopped, outage.resource, None),
@@ -84,7 +83,7 @@ def _split_phase(phase: Wait, outage: Row, activities: Activities) -> list[Wait]
     else:
         own = _select_own(phase, outage, activities)
         tracks = [own]
-    if phase.seconds < WAITING_S:
+    if phase.seconds < REACTION_S:
         return [phase._replace(node=last.node, event=last.event) for last in own.clip(*span)[-1:]]
     pieces: list[Wait] = []
     filled = [*_fill(*span, [*tracks, *map(activities.get_track, ("detection", *HOLDUPS))])]
