@@ -137,6 +137,9 @@ MONITOR_DELAY_S = 300.0
 FIRST_MONITOR_S = 3.0
 """The first monitor has its result within this time after a start, because it does not wait for its interval."""
 
+DATABASE_MONITOR_S = 120.0
+"""The monitor of a replicated database detects a fault sooner, because its interval is usually at most a minute."""
+
 PROBATION_S = 30.0
 """A resource that fails this soon after its start has hardly passed a monitor, so the start did not repair it."""
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.common.windows import MONITOR_DELAY_S
+from pcmklog.common.windows import DATABASE_MONITOR_S
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
@@ -36,9 +36,9 @@ def list_database_claims(store: Store, incident: Incident, names: set[str]) -> I
     told: set[str] = set()
     for alone in list_lone_primaries(store):
         is_hit = alone.resource in names or any(
-            abs(one.left - alone.since) <= MONITOR_DELAY_S for one in incident.absences
+            abs(one.left - alone.since) <= DATABASE_MONITOR_S for one in incident.absences
         )
-        is_during = incident.began - MONITOR_DELAY_S <= alone.since <= (incident.ended or inf) + MIN_SOLE_COPY_S
+        is_during = incident.began - DATABASE_MONITOR_S <= alone.since <= (incident.ended or inf) + MIN_SOLE_COPY_S
         is_long = (alone.until or inf) - max(alone.since, incident.began) >= MIN_SOLE_COPY_S
         if is_hit and is_during and is_long and alone.resource not in told:
             told.add(alone.resource)

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import MONITOR_DELAY_S
+from pcmklog.common.windows import DATABASE_MONITOR_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.parsers.software.arguments import fill_arguments
 from pcmklog.parsers.software.facts import Software, find_software
@@ -226,7 +226,7 @@ def _has_followed(store: Store, reign: Run, own: Sequence[Run], reigns: Sequence
         return False
     since = max(ended, later.first_seen)
     if last_run.first_seen <= ended:  # it was only demoted, perhaps on the way to a stop
-        since += MONITOR_DELAY_S
+        since += DATABASE_MONITOR_S
     state = find_node_states(store).get(reign.node)
     is_apart = state is not None and state.state == "separated" and last_run.until is None
     signs = [sign for sign in index_signs(store).get(reign.resource, ()) if sign.node == reign.node]

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import MONITOR_DELAY_S, SAME_MOMENT_S
+from pcmklog.common.windows import DATABASE_MONITOR_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.signs import FOLLOWING, index_signs
@@ -75,7 +75,7 @@ def _overlap(store: Store, first: CopySign, end: float, secondary: Run, primary:
     started = max(coalesce(one.since, -inf) for one in (secondary, primary))
     since, lost = max(first.ts, started), coalesce(primary.until, inf)
     until = min(end, coalesce(secondary.until, inf), lost)
-    has_died = secondary.ending in ("failed", "node lost") and secondary.until == until < since + MONITOR_DELAY_S
+    has_died = secondary.ending in ("failed", "node lost") and secondary.until == until < since + DATABASE_MONITOR_S
     if since >= until or has_died or not (first.is_stated or since < _bound_loss(store, primary) - SAME_MOMENT_S):
         return None
     is_restart = first.ts < started + SECONDARY_SETTLING_S
@@ -89,7 +89,7 @@ def _bound_loss(store: Store, primary: Run) -> float:
         return inf
     own = (row for row in list_outages(store) if (row.resource, row.source) == (primary.resource, primary.node))
     bounds = (
-        coalesce(row.earliest, row.began - MONITOR_DELAY_S)
+        coalesce(row.earliest, row.began - DATABASE_MONITOR_S)
         for row in own
         if row.cause not in IN_PLACE and abs(row.began - primary.until) < SAME_MOMENT_S
     )

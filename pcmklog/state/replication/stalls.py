@@ -5,7 +5,7 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import BURST_GAP_S, MONITOR_DELAY_S
+from pcmklog.common.windows import BURST_GAP_S, DATABASE_MONITOR_S
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import Onset
@@ -123,9 +123,9 @@ def _list_waits(primary: Run, others: Sequence[Run], signs: Sequence[CopySign]) 
         near = [
             one
             for one in signs
-            if not one.is_stated and max(floor, release.ts - MONITOR_DELAY_S) < one.ts <= release.ts
+            if not one.is_stated and max(floor, release.ts - DATABASE_MONITOR_S) < one.ts <= release.ts
         ]
-        since = max([floor, release.ts - MONITOR_DELAY_S, *(one.ts for one in near if one.shows in FOLLOWING)])
+        since = max([floor, release.ts - DATABASE_MONITOR_S, *(one.ts for one in near if one.shows in FOLLOWING)])
         own = [run for run in others if run.first_seen < release.ts and since < coalesce(run.until, inf)]
         ends = {run.until: run.ending for run in own if run.until is not None and run.until <= release.ts}
         losses = [one for one in near if one.ts > since and one.shows in ("behind", "timeout")]
@@ -142,7 +142,7 @@ def _list_last_wait(primary: Run, signs: Sequence[CopySign]) -> Iterator[WriteGa
     own = [one for one in signs if primary.covers(one.ts)]
     last = next((one for one in reversed(own) if one.shows in (*FOLLOWING, "released", "unconfirmed")), None)
     began = next((one.ts for one in own if last and one.shows == "timeout" and one.ts > last.ts), inf)
-    if last and last.shows == "sync" and STALLED_WRITES_S <= primary.until - began <= MONITOR_DELAY_S:
+    if last and last.shows == "sync" and STALLED_WRITES_S <= primary.until - began <= DATABASE_MONITOR_S:
         yield _make_wait(primary, began, primary.until)
 
 
@@ -153,4 +153,4 @@ def _make_wait(primary: Run, since: float, until: float) -> WriteGap:
 def _was_noticed(store: Store, stall: Stall) -> bool:
     place = stall.primary.resource, stall.primary.node
     times = (one.ts for one in find_failures(store) if (strip_instance(one.rsc), one.node) == place)
-    return any(0 <= ts - stall.first.ts <= MONITOR_DELAY_S for ts in times if ts is not None)
+    return any(0 <= ts - stall.first.ts <= DATABASE_MONITOR_S for ts in times if ts is not None)

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.common.windows import MONITOR_DELAY_S, SAME_MOMENT_S, SLOW_OPERATION_S
+from pcmklog.common.windows import DATABASE_MONITOR_S, SAME_MOMENT_S, SLOW_OPERATION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
@@ -170,7 +170,7 @@ def _find_missed_end(store: Store, outage: Outage) -> CopySign | None:
 
 def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:
     """Yield the end of each other instance that did not run again while the primary did."""
-    lost = coalesce(outage.earliest, outage.began - MONITOR_DELAY_S)
+    lost = coalesce(outage.earliest, outage.began - DATABASE_MONITOR_S)
     own = (run for run in list_runs(store) if (run.resource, run.role) == (outage.resource, "started"))
     for run in {run.node: run for run in own if run.node != outage.source and run.first_seen < outage.latest}.values():
         if (
@@ -186,7 +186,7 @@ def _is_before_loss(sign: CopySign, outage: Outage) -> bool:
     """Return whether a sign is no effect of the loss.  An agent judges a copy only while the primary runs."""
     if sign.is_stated or sign.is_refused or sign.shows == "released":
         return sign.ts < min(outage.requested or inf, outage.stopped or outage.fenced or outage.latest)
-    return bool(sign.ts < coalesce(outage.earliest, outage.began - MONITOR_DELAY_S) - SAME_MOMENT_S)
+    return bool(sign.ts < coalesce(outage.earliest, outage.began - DATABASE_MONITOR_S) - SAME_MOMENT_S)
 
 
 def _find_behind(signs: Sequence[CopySign]) -> CopySign | None:
