@@ -273,7 +273,7 @@ def test_a_time_range_has_only_its_own_planned_interruptions(analyze):
 def test_what_is_not_planned_is_told_all_the_same(analyze, lines):
     report = analyze(*lines)
     assert list_planned(report) == []
-    assert report["incidents"] or re.search("was down|unavailable", report["postmortem"]["other_stops"][0]["text"])
+    assert report["incidents"] or re.search("was down|went down", report["postmortem"]["other_stops"][0]["text"])
 
 
 def test_a_planned_restart_of_a_node_has_one_entry_for_the_node_and_its_services(analyze):
