@@ -36,11 +36,18 @@ from pcmklog.rules.engine.describe import describe_detectors
 from pcmklog.rules.engine.events import match_patterns
 from pcmklog.rules.engine.general_advice import load_general_advice
 from pcmklog.rules.engine.limit import limit_findings
-from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
+from pcmklog.rules.engine.tables import (
+    Declaration,
+    RuleTable,
+    find_table,
+    list_declarations,
+    load_user_tables,
+    packaged_tables,
+)
 from pcmklog.rules.engine.titles import complete_title
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.store import Store
-from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.build import read_timeline, read_undated_entries
 
 Find = Callable[[Store], Iterator[Finding]]
 SECTION = compile_lazily(r"^## (.+?)\n", re.MULTILINE)
@@ -118,7 +125,8 @@ class Rule:
     @property
     def origin(self) -> str:
         """Whether the rule is `built-in` or comes from a `user`."""
-        return "built-in" if self.find.__module__.startswith("pcmklog.rules.") else "user"
+        is_packaged = self.find.__module__.startswith("pcmklog.rules.") or self.code in packaged_tables()
+        return "built-in" if is_packaged else "user"
 
     @property
     def detectors(self) -> str:
@@ -136,8 +144,8 @@ class Rule:
         """The findings with code, name, default severity, explanation and advice filled in."""
         every = [*map(self.check_fields, self.find(store))]
         if self.table.events:
-            reported = {found.entry for found in every}
-            matches = match_patterns(self.table.events, read_timeline(store))
+            reported = {found.entry for found in every if found.entry}
+            matches = match_patterns(self.table.events, (*read_undated_entries(store), *read_timeline(store)))
             every += [found for found in matches if found.entry not in reported]
         proofs = EvidenceEvents(store, every)
         yield from (self.complete(store, found, proofs) for found in every)
@@ -245,7 +253,7 @@ def _build_table_rule(code: str, declared: Declaration) -> Rule:
     sections = {WHAT: declared.what, WHY: declared.why, REMEDY: declared.advice}
     page = "\n".join([f"{declared.summary}\n", *(f"## {title}\n{text}\n" for title, text in sections.items())])
     kinds = sorted({kind for entry in find_table(code).lines for kind in entry.pattern.kinds})
-    return Rule(code, declared.name, declared.severity, tuple(kinds), lambda _store: iter(()), page)
+    return Rule(code, declared.name, declared.severity, declared.reads or tuple(kinds), lambda _store: iter(()), page)
 
 
 @cache

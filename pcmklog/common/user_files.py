@@ -58,7 +58,7 @@ _LINE = (
 _NEIGHBOUR = Keys("kinds on within", details=WORDS)
 RULE_TABLE = Keys(
     "code",
-    rule=Keys("name severity summary what why advice"),
+    rule=Keys("name severity summary what why advice reads"),
     impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
     event=Keys(
         "kinds title with_routine fold_within severity variant extra",

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from pcmklog.database.once import once_per_bundle
+from pcmklog.database.once import once, once_per_bundle
 from pcmklog.store import Store
 from pcmklog.timeline.administration import list_administration_entries
 from pcmklog.timeline.entry import Entry
@@ -27,5 +27,16 @@ SUBJECTS: tuple[Callable[[Store], Iterable[Entry]], ...] = (
 @once_per_bundle
 def read_timeline(store: Store) -> tuple[Entry, ...]:
     """Return all entries of a cluster in the order in which they happened."""
-    entries = [entry for list_entries in SUBJECTS for entry in list_entries(store)]
+    entries = [entry for entry in _list_entries(store) if entry.real_time is not None]
     return tuple(qualify_joins(store, [*order_entries(store, entries)]))
+
+
+@once
+def read_undated_entries(store: Store) -> list[Entry]:
+    """Return the events whose lines have no timestamp.  No view can place them, but the rules still report them."""
+    return [entry for entry in _list_entries(store) if entry.real_time is None]
+
+
+@once
+def _list_entries(store: Store) -> list[Entry]:
+    return [entry for list_entries in SUBJECTS for entry in list_entries(store)]

@@ -7,6 +7,7 @@ from typing import Literal, NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
 from pcmklog.model import Line
+from pcmklog.state.virtual_time import get_real_time
 
 MAX_CHANGES = 4  # of the CIB that an entry lists and cites; further ones are counted
 
@@ -37,6 +38,10 @@ class Details(NamedTuple):
     changes: tuple[str, ...] = ()  # the differences in the CIB
     reason: str = ""  # quoted from a cited line
     seconds: float | None = None
+    count: int | None = None  # how often the event happened in close succession
+
+
+NO_DETAILS = Details()
 
 
 class Bounds(NamedTuple):
@@ -56,18 +61,32 @@ class Entry(NamedTuple):
     Every name and value in the entry's sentence must be in a cited line.  `support` has the lines that are cited only
     for that purpose, such as the one with an old value.  They belong to other events, so they never identify the entry.
     An entry `is_inferred` if its lines suggest the event or one of its details, but do not state it.
+
+    If nodes log an event many times, `echoes` are the further events that only a finding cites, and `until` is the time
+    of the last one.
     """
 
     ts: float
     kind: str
     node: str | None
     proofs: tuple[Proof, ...]
-    details: Details = Details()
+    details: Details = NO_DETAILS
     is_routine: bool = False
     bounds: Bounds | None = None
     is_coarse: bool = False
     support: tuple[Proof, ...] = ()
     is_inferred: bool = False
+    echoes: tuple[int, ...] = ()
+    until: float | None = None
+
+    @property
+    def real_time(self) -> float | None:
+        """The time, or None for an entry of `read_undated_entries`."""
+        return get_real_time(self.ts)
+
+    def list_events(self) -> list[int]:
+        """Return the IDs of all events that report this event."""
+        return [*(proof for proof in self.proofs if isinstance(proof, int)), *self.echoes]
 
     def add_support(self, *proofs: Proof | None) -> Entry:
         """Return the entry with those of the supporting lines that are known."""

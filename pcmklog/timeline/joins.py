@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 from typing import NamedTuple
 
+from pcmklog.common.windows import JOIN_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.nodes.presence import was_greeted
@@ -20,9 +21,7 @@ JOINS = ("node-joined", "node-rejoined")
 MEMBERSHIP_CHANGES = (*JOINS, "node-left", "node-lost")
 FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
 DAEMON_ENDS = ("daemon-exited", "daemon-killed", "daemon-failed", "respawn-limit-reached")
-SLACK_S = 2.0
-CRASH_S = 30.0  # after a join, in which the end of a daemon casts doubt on it
-JOIN_S = 120.0  # in which Pacemaker follows Corosync into the cluster, including the wait for a DC
+CRASH_AFTER_JOIN_S = 30.0  # after a join, in which the end of a daemon casts doubt on it
 LATE_START_S = 15.0  # after a join, from which a start of Pacemaker is a separate act
 
 
@@ -60,12 +59,12 @@ def _has_pacemaker_joined(store: Store, signs: _Signs, node: str, joined: float)
     if signs.starts.has(node, late, soon) and not _has_pacemaker_run(store, node, joined, late):
         return False
     failure = signs.failures.first(node, joined, until)
-    work = _index_work(store).first(node, joined - SLACK_S, soon)
+    work = _index_work(store).first(node, joined - SAME_MOMENT_S, soon)
     if work is not None:
         return failure is None or bool(work.ts < failure.ts)
     if failure is not None or signs.stops.has(node, joined, soon):
         return False
-    if signs.crashes.has(node, joined - SLACK_S, min(soon, joined + CRASH_S)):
+    if signs.crashes.has(node, joined - SAME_MOMENT_S, min(soon, joined + CRASH_AFTER_JOIN_S)):
         return False  # a daemon that is respawned in a loop runs, but never joins
     return _has_pacemaker_run(store, node, joined, soon)  # many logs have no message about the join itself
 
@@ -96,5 +95,5 @@ def _has_pacemaker_run(store: Store, node: str, since: float, until: float) -> b
     runs = filter(None, (find_last_run(store, node, role, until) for role in (MCP, CONTROLLER)))
     if any(run.how not in ("failed", "refused") and coalesce(run.ended, inf) > since for run in runs):
         return True
-    earliest = since - SLACK_S
+    earliest = since - SAME_MOMENT_S
     return is_pacemaker_seen_by_peer(store, node, earliest, until) or was_greeted(store, node, earliest, until)

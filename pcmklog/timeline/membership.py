@@ -1,12 +1,12 @@
-"""The entries about the membership: links, nodes that join and leave, quorum, and the DC."""
+"""The entries about the membership: nodes that join and leave, and the DC.  This module also collects the others."""
 
 from collections.abc import Iterator, Sequence
-from math import inf, nextafter
+from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
-from pcmklog.state.membership.deciding_votes import list_deciding_votes
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
@@ -16,23 +16,35 @@ from pcmklog.state.nodes.returns import name_member
 from pcmklog.state.nodes.run_index import find_last_run, group_runs
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
+from pcmklog.timeline.dropouts import list_unshown_dropouts
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.links import list_link_entries
+from pcmklog.timeline.network import list_network_entries
+from pcmklog.timeline.partitions import list_partition_entries
+from pcmklog.timeline.quorum import list_quorum_entries
+from pcmklog.timeline.quorum_device import list_device_entries
+from pcmklog.timeline.ring import list_ring_entries
 
-SLACK_S = 2.0  # within which the nodes log the same change
-SAME_REFUSAL_S = 10.0
-ELECTION_S = 5.0
+SAME_REFUSAL_S = 10.0  # in which the DC and the refused node log one refusal
+REELECTION_S = 5.0  # in which a DC that stays announces itself again
 
 
 def list_membership_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about the membership of all nodes."""
     joins = [*_list_rejoins(store)]
     joins += _list_first_joins(store, joins)
-    yield from list_link_entries(store)
-    yield from (entry for absence in read_absences(store) for entry in _list_departure(store, absence))
+    links = list_link_entries(store)
+    departures = [entry for absence in read_absences(store) for entry in _list_departure(store, absence)]
+    yield from links
+    yield from list_network_entries(store, links)
+    yield from list_ring_entries(store)
+    yield from departures
+    yield from list_unshown_dropouts(store, departures)
+    yield from list_partition_entries(store)
     yield from joins
     yield from _list_refusals(store)
-    yield from _list_quorum_changes(store, joins)
+    yield from list_quorum_entries(store, _index_entries(joins))
+    yield from list_device_entries(store)
     yield from _list_dc_changes(store)
 
 
@@ -40,11 +52,11 @@ def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
     """Yield the entry of a node that left or was lost, if a peer logged that."""
     departures, lines = select_departures(store, absence), read_member_lines(store).departures
     if absence.lost is not None:
-        line = find_member_line(lines, absence.node, absence.lost - SLACK_S, absence.lost + SLACK_S)
+        line = find_member_line(lines, absence.node, absence.lost - SAME_MOMENT_S, absence.lost + SAME_MOMENT_S)
     else:
         last_sign = max(absence.left, absence.fenced or -inf)
         line = find_member_line(
-            lines, absence.node, absence.left - SLACK_S, min(last_sign + TRAIL_S, absence.rejoined or inf)
+            lines, absence.node, absence.left - SAME_MOMENT_S, min(last_sign + TRAIL_S, absence.rejoined or inf)
         )
     if line is None and not departures:
         return
@@ -53,7 +65,7 @@ def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
     if is_orderly:
         yield _add_shutdown(store, Entry(ts, "node-left", absence.node, (event,)))
     else:
-        reporters = {row.observer for row in lines.between([absence.node], ts - SLACK_S, ts + SLACK_S)}
+        reporters = {row.observer for row in lines.between([absence.node], ts - SAME_MOMENT_S, ts + SAME_MOMENT_S)}
         yield Entry(
             ts, "node-lost", absence.node, (event,), Details(nodes=tuple(sorted({*absence.observers, *reporters})))
         )
@@ -64,7 +76,7 @@ def _add_shutdown(store: Store, departure: Entry) -> Entry:
     node, ts = departure.node or "", departure.ts
     if find_last_run(store, node, MESSAGING, ts) or find_last_run(store, node, CONTROLLER, ts):
         return departure
-    report = _index_reported_shutdowns(store).first(node, ts - SLACK_S, ts + SLACK_S)
+    report = _index_reported_shutdowns(store).first(node, ts - SAME_MOMENT_S, ts + SAME_MOMENT_S)
     if report is None:
         return departure
     return departure._replace(proofs=(*departure.proofs, report.id), details=Details(operation="shutdown"))
@@ -83,7 +95,7 @@ def _list_rejoins(store: Store) -> Iterator[Entry]:
     for absence in read_absences(store):
         if absence.rejoined is None:
             continue
-        span = max(absence.rejoined - SLACK_S, absence.left), absence.rejoined + SLACK_S
+        span = max(absence.rejoined - SAME_MOMENT_S, absence.left), absence.rejoined + SAME_MOMENT_S
         if line := find_member_line(lines, absence.node, *span):
             yield Entry(line.ts, "node-rejoined", absence.node, (line.id,))
         elif view := views.first(absence.node, *span):  # a list of members does not say which of them is new
@@ -126,11 +138,11 @@ def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
     returns, starts = _index_entries(rejoins), _index_starts(store)
     entries = {}
     for join in joins:
-        absence = find_absence(store, join.node, join.started + SLACK_S)
+        absence = find_absence(store, join.node, join.started + SAME_MOMENT_S)
         back = max(join.ts, absence.rejoined or -inf) if absence else join.ts
-        if returns.has(join.node, join.started - SLACK_S, back + SLACK_S):
+        if returns.has(join.node, join.started - SAME_MOMENT_S, back + SAME_MOMENT_S):
             continue
-        if all(starts.has(peer, join.started + SLACK_S, join.ts + SLACK_S) for peer in join.peers):
+        if all(starts.has(peer, join.started + SAME_MOMENT_S, join.ts + SAME_MOMENT_S) for peer in join.peers):
             continue
         kind = "node-rejoined" if absence and absence.left < join.started else "node-joined"
         entries[join.node, join.ts] = Entry(join.ts, kind, join.node, (join.event,), is_inferred=join.is_inferred)
@@ -145,7 +157,7 @@ def _find_join(store: Store, run: DaemonRunRow) -> _Join | None:
     """
     if run.began is None:
         return None
-    line = find_member_line(read_member_lines(store).joins, run.node, run.began - SLACK_S, run.ended or inf)
+    line = find_member_line(read_member_lines(store).joins, run.node, run.began - SAME_MOMENT_S, run.ended or inf)
     view = _index_shared_views(store).first(run.node, run.began, run.ended or inf)
     if view is not None and (line is None or (line.is_of_pacemaker and view.ts < line.ts)):
         peers = tuple(peer for peer in view.members if peer != run.node)
@@ -173,44 +185,6 @@ def _list_refusals(store: Store) -> Iterator[Entry]:
             yield Entry(event.ts, "node-refused", node, (event.id,), Details(peer=dc or ""))
 
 
-def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry]:
-    """Yield one entry for the nodes that lose, keep or gain quorum together.  A gain by joining is routine."""
-    joined, starts, changes = _index_entries(joins), _index_starts(store), []
-    losses, gains = TimeIndex(store.events("quorum.lost")), TimeIndex(store.events("quorum.gained"))
-    for node, intervals in group_intervals(store, "quorum").items():
-        for before, now in zip([None, *intervals], intervals, strict=False):
-            if now.proof is None:
-                continue
-            # The interval may cite a reminder from the same second, such as "quorum still lost".
-            line = (losses if now.value == "no" else gains).first(node, now.since, now.since)
-            proofs = (line.id if line else now.proof,)
-            if now.value == "no" and (before.value == "yes" if before else line is not None):
-                # A Corosync that has just started reports that it lacks quorum, but it has lost nothing.
-                is_starting = starts.has(node, nextafter(before.since, inf) if before else -inf, now.since)
-                if not is_starting:
-                    changes.append(Entry(now.since, "quorum-lost", node, proofs))
-            elif now.value == "yes" and (before is not None and before.value != "unknown"):
-                is_by_joining = joined.has(node, now.since - SLACK_S, now.since + SLACK_S)
-                changes.append(Entry(now.since, "quorum-gained", node, proofs, is_routine=is_by_joining))
-    changes += [Entry(vote.ts, "device-voted", vote.node, vote.events) for vote in list_deciding_votes(store)]
-    yield from _merge_simultaneous(changes)
-
-
-def _merge_simultaneous(changes: Sequence[Entry]) -> list[Entry]:
-    merged: list[Entry] = []
-    latest: dict[tuple[str, bool], int] = {}
-    for change in sorted(changes, key=lambda change: change.ts):
-        key, node = (change.kind, change.is_routine), change.node or ""
-        first = merged[latest[key]] if key in latest else None
-        if first and change.ts - first.ts <= SLACK_S and node not in first.details.nodes:
-            nodes = (*first.details.nodes, node)
-            merged[latest[key]] = first._replace(proofs=first.proofs + change.proofs, details=Details(nodes=nodes))
-        else:
-            latest[key] = len(merged)
-            merged.append(change._replace(details=Details(nodes=(node,))))
-    return merged
-
-
 def _list_dc_changes(store: Store) -> Iterator[Entry]:
     """Yield each new DC once: by its own log or, if the bundle lacks that, by the log of a peer."""
     views = group_intervals(store, "dc")
@@ -228,7 +202,7 @@ def _list_takeovers(store: Store, reports: Sequence[Row]) -> Iterator[Entry]:
         # When the logs begin, a node may have been the DC for long.
         is_new = view.value != dc and (dc is not None or first_starts.get(view.value, inf) <= view.since)
         # After a split, the DC that stays announces itself again, although the other side had its own DC meanwhile.
-        has_stayed = view.since - was_dc_until.get(view.value, -inf) <= ELECTION_S
+        has_stayed = view.since - was_dc_until.get(view.value, -inf) <= REELECTION_S
         if is_new and not has_stayed:
             yield Entry(view.since, "dc-changed", view.value, (view.proof,), is_routine=True)
         dc = view.value

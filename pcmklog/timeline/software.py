@@ -1,4 +1,4 @@
-"""The entries about the cluster software: its starts, stops and pauses.  `daemons.py` adds its daemons' faults."""
+"""The entries about the cluster software: its starts and stops.  `daemons.py` adds its daemons' faults."""
 
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
@@ -6,7 +6,6 @@ from math import inf, nextafter
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.processes import SILENT_ATTEMPTS, list_leading_runs, map_last_child_ends
@@ -44,11 +43,6 @@ def list_software_entries(store: Store) -> Iterator[Entry]:
     yield from list_daemon_entries(store, {entry.proofs[0] for entry in failures})
     yield from _list_reports_of_plugin(store)
     yield from _list_plugin_failures(store)
-    for pause in find_pauses(store):
-        if pause.ended is not None and pause.events:
-            longest = min(pause.events, key=lambda event: abs((event.ts or 0.0) - (pause.ended or 0.0)))
-            details = Details(program=COROSYNC, seconds=pause.seconds or None)
-            yield Entry(pause.ended, "software-paused", pause.node, (longest.id,), details)
 
 
 def _list_failed_starts(store: Store, runs: Sequence[DaemonRunRow]) -> list[Entry]:

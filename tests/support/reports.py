@@ -20,6 +20,7 @@ from pcmklog.report import SUFFIXES, use_report_zone
 from pcmklog.report.text import full_text
 from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES, SAMPLES
+from tests.support.row_invariants import require_entries
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import get_shared_folder, shared
@@ -42,8 +43,8 @@ def sample_report(*paths):
 @shared
 def _analyze_once(*paths):
     if len(paths) == 1 and paths[0].parent == BUNDLES:
-        return require_consistent(build_report(require_marked_tables(_examine_with_cache(*paths))))
-    done = require_marked_tables(examine([*paths], jobs=1))
+        return require_consistent(build_report(require_marked_tables(require_entries(_examine_with_cache(*paths)))))
+    done = require_marked_tables(require_entries(examine([*paths], jobs=1)))
     with closing(done.store):
         return require_consistent(build_report(done, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE))))
 

@@ -3,9 +3,14 @@
 from datetime import datetime
 
 from pcmklog.report.narrative.entries import list_own_places, spell_prose
+from pcmklog.rules.engine.events import name_entry
+from pcmklog.timeline.build import read_timeline
 
 SLACK_S = 2.0
 FAILED_OPERATIONS = ("operation-failed", "monitor-failed")
+EVENT_RULES = (
+    "MEM401", "MEM402", "MEM403", "MEM404", "MEM405", "MEM406", "MEM407", "MEM413", "QRM501", "QRM506", "QRM507",
+)  # fmt: skip
 
 
 def list_missing_rows(report):
@@ -49,3 +54,21 @@ def _locate(lines):
 
 def _is_near(first, second):
     return abs((datetime.fromisoformat(first) - datetime.fromisoformat(second)).total_seconds()) <= SLACK_S
+
+
+def list_findings_without_entries(done):
+    """Yield a sentence for each finding of an event that names no entry, or an entry that the timeline lacks."""
+    stores = [part.store for part in done.parts] or [done.store]
+    names = {name_entry(entry) for store in stores for entry in read_timeline(store)}
+    for finding in done.findings:
+        # A finding from status output reports a state, and so does one without a time.
+        is_of_event = finding.code in EVENT_RULES and finding.at is not None and finding.variant != "shown"
+        needs_entry = finding.entry is not None or (is_of_event and not finding.is_of_line)
+        if needs_entry and finding.entry not in names:
+            yield f"the timeline has no entry for {finding.code}: {finding.title}"
+
+
+def require_entries(done):
+    """Return an examined bundle, unless a finding of an event lacks its entry in the timeline."""
+    assert not (found := [*list_findings_without_entries(done)]), found
+    return done

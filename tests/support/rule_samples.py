@@ -8,6 +8,7 @@ from pcmklog.rules.engine.causes import says_why
 from pcmklog.store import Store
 from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES
+from tests.support.row_invariants import require_entries
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
 from tests.support.step_tables import require_marked_tables
@@ -48,7 +49,9 @@ def examine_sample(code, sample):
     """Apply all rules to a sample of one of them."""
     report = None
     if sample.startswith("bad"):
-        done = require_marked_tables(pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL))
+        done = require_marked_tables(
+            require_entries(pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL))
+        )
         store, findings, report = done.store, done.findings, require_consistent(analyze.build_report(done, page=False))
     else:
         store = load_sample(code, sample)

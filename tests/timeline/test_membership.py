@@ -2,15 +2,25 @@
 
 import pytest
 
+from pcmklog.analyze import find, load
+from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from tests.support.logs import loaded
-from tests.support.shop import LOST, boot, controller, corosync, join, startup
+from tests.support.rule_samples import RULES, load_sample
+from tests.support.shop import LOST, boot, controller, corosync, join, startup, write_shop
 from tests.support.timelines import leave, list_routine, list_rows, pacemakerd, read_entries, stop_cluster, sudo
 
 NODES = "".join(f" node {{\n  name: n{n}\n  nodeid: {n}\n  ring0_addr: 192.0.2.{n}\n }}\n" for n in (1, 2))
 DEVICE = " device {\n  model: net\n  votes: 1\n }\n"
 PRIMARY = "[QUORUM] This node is within the primary component and will provide service."
 NON_PRIMARY = "[QUORUM] This node is within the non-primary component and will NOT provide any services."
+LINK_STATUS = """Local node ID 2, transport knet
+LINK ID 0 udp
+\taddr\t= 192.0.2.2
+\tstatus:
+\t\tnodeid:          1:\tdisconnected
+\t\tnodeid:          2:\tlocalhost
+"""
 MEMBERSHIP = ("node-joined", "node-rejoined", "node-left", "node-lost")
 FENCING = ("fencing-decided", "fencing-requested", "fencing-delayed", "fencing-failed", "fenced", "fencing-confirmed")
 
@@ -277,3 +287,23 @@ def test_a_node_whose_controller_keeps_failing_rejoins_only_the_membership(tmp_p
     ]
     entries = read(tmp_path, *LOST, *boot(400), *join(410, 13), *ends)
     assert list_rows(entries, "node-rejoined") == [(410, "n1", "The node rejoined the Corosync membership.")]
+
+
+def test_a_loss_of_quorum_in_the_last_line_before_a_restart_has_an_entry():
+    entries = read_timeline(load_sample("QRM501", "bad-back-after-reboot"))
+    changes = [(entry.kind, entry.node) for entry in entries if entry.kind.startswith("quorum-")]
+    assert changes == [("quorum-lost", "node1"), ("quorum-gained", "node1")]
+
+
+def test_each_fall_of_a_link_has_an_entry_even_if_its_return_is_not_logged(tmp_path):
+    entries = read(tmp_path, link(100, "n1", "down"), link(101, "n2", "down"), link(200, "n1", "down"))
+    falls = [(len(entry.proofs), len(entry.echoes)) for entry in entries if entry.kind == "link-down"]
+    assert falls == [(1, 1), (1, 0)]
+
+
+@pytest.mark.parametrize(("lines", "is_reported"), [([], True), ([*stop_cluster(100), *leave(102)], False)])
+def test_status_output_does_not_report_the_link_to_a_node_that_has_stopped(tmp_path, lines, is_reported):
+    more = write_config() | {"n2/sos_commands/corosync/corosync-cfgtool_-s": LINK_STATUS}
+    store = Store()
+    load([write_shop(tmp_path, *lines, more=more)], store)
+    assert bool(find(store, [RULES["MEM404"]])) is is_reported

@@ -14,8 +14,9 @@ from pcmklog.common.spans import split_runs
 from pcmklog.model import EntryName, Finding
 from pcmklog.rules.engine.event_patterns import Neighbour, TimelinePattern, spell_detail
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store
-from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.build import read_timeline, read_undated_entries
 from pcmklog.timeline.entry import Details, Entry, load_kinds
 from pcmklog.words import clock, full_stop, times
 
@@ -25,8 +26,12 @@ ANY_NODE = ""  # the key under which the times of all nodes are listed
 
 
 def select_entries(store: Store, *kinds: str, with_routine: bool = False) -> list[Entry]:
-    """Return the timeline's entries of some kinds in chronological order, by default without the routine ones."""
-    return [entry for entry in read_timeline(store) if entry.kind in kinds and (with_routine or not entry.is_routine)]
+    """Return the timeline's entries of some kinds in chronological order, by default without the routine ones.
+
+    The events of lines without a timestamp come first.  Their `real_time` is None.
+    """
+    entries = (*read_undated_entries(store), *read_timeline(store))
+    return [entry for entry in entries if entry.kind in kinds and (with_routine or not entry.is_routine)]
 
 
 def fold_entries(entries: Iterable[Entry], gap_s: float, key: Callable[[Entry], Hashable]) -> list[list[Entry]]:
@@ -38,26 +43,26 @@ def fold_entries(entries: Iterable[Entry], gap_s: float, key: Callable[[Entry], 
     return sorted((run for of_key in runs for run in of_key), key=lambda run: run[0].ts)
 
 
-def name_entry(entry: Entry) -> EntryName:
-    """Return the value of `Finding.entry` for an entry."""
-    return EntryName(entry.kind, entry.node, entry.ts)
+def name_entry(entry: Entry) -> EntryName | None:
+    """Return the value of `Finding.entry` for an entry, or None if the entry is undated and so not in the timeline."""
+    return None if entry.real_time is None else EntryName(entry.kind, entry.node, entry.ts)
 
 
 def report_entry(entry: Entry, title: str, repeats: Sequence[Entry] = ()) -> Finding:
     """Return the finding of an entry and its later repeats, with their node, times, lines and subject."""
-    details, subject = entry.details, load_kinds()[entry.kind].subject
-    proofs = dict.fromkeys(proof for shown in (entry, *repeats) for proof in shown.proofs)
+    details, kind = entry.details, load_kinds()[entry.kind]
+    proofs = dict.fromkeys(proof for shown in (entry, *repeats) for proof in (*shown.proofs, *shown.echoes))
     return Finding(
-        entry.node,
+        entry.node if len(entry.affected_nodes) == 1 else None,
         title,
-        at=entry.ts,
-        until=repeats[-1].ts if repeats else None,
+        at=entry.real_time,
+        until=get_real_time((repeats[-1].until or repeats[-1].ts) if repeats else entry.until),
         evidence=tuple(proofs)[:MAX_EVIDENCE],
-        nodes=entry.affected_nodes if len(entry.affected_nodes) > 1 else (),
+        nodes=entry.affected_nodes if kind.is_shared else (),
         resources=(details.resource,) if details.resource else (),
         # Entries of other subjects use these two details for a shutdown, a package or a tool.
-        operation=details.operation if subject == "service" else "",
-        daemon=details.program.lower() if subject == "software" else "",
+        operation=details.operation if kind.subject == "service" else "",
+        daemon=details.program.lower() if kind.subject == "software" else "",
         pid=details.pid,
         entry=name_entry(entry),
     )
@@ -121,15 +126,15 @@ class _NeighbourIndex:
 
 
 def _identify_repeat(entry: Entry) -> Hashable:
-    """Return what the repeats of an event have in common.  Their process IDs and durations can differ."""
-    return entry.kind, entry.node, entry.details._replace(pid=None, seconds=None)
+    """Return what the repeats of an event have in common.  Their process IDs, durations and counts can differ."""
+    return entry.kind, entry.node, entry.details._replace(pid=None, seconds=None, count=None)
 
 
 def _report_match(pattern: TimelinePattern, entry: Entry, repeats: Sequence[Entry]) -> Finding:
     values = {name: spell_detail(entry, name) for name in Details._fields}
     values |= {
         "node": entry.node or "the cluster",
-        "time": clock(entry.ts),
+        "time": clock(entry.real_time),
         "times": times(1 + len(repeats)) if repeats else "",
     }
     title = _fill_title(pattern.title, values)

@@ -182,6 +182,10 @@ class Declaration(NamedTuple):
     what: str
     why: str
     advice: str
+    reads: tuple[str, ...] = ()  # the kinds of events without which the rule can find nothing
+
+
+DECLARATION_TEXTS = ("name", "severity", "summary", "what", "why", "advice")
 
 
 @dataclass(frozen=True)
@@ -371,11 +375,13 @@ def _read_declaration(table: Section) -> Declaration | None:
     if "rule" not in table.data:
         return None
     with read_section(data, f"{table.where}, [rule]") as section:
-        section.require(*Declaration._fields)
+        section.require(*DECLARATION_TEXTS)
         section.choice("severity", SEVERITIES)
         if not any(table.data.get(key) for key in ("event", "line", "status")):
             raise section.error("a rule without a module needs an [[event]], [[line]] or [[status]] entry")
-        return Declaration(*(section.get(key, "").strip() for key in Declaration._fields))
+        return Declaration(
+            **{key: section.get(key, "").strip() for key in DECLARATION_TEXTS}, reads=section.strings("reads")
+        )
 
 
 def _read_impact(table: Section) -> Impact:

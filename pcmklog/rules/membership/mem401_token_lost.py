@@ -19,64 +19,56 @@ fenced, and its resources are recovered on another node.
 3. [changes] If there is only one knet link, add a second link on separate hardware.
 """
 
-from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 
-from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import LAST_MOMENTS_S, MEMBERSHIP_LINES_S, ROUNDING_S
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Event, Finding
+from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import report_entry, select_entries
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.state.membership.member_losses import list_member_losses, select_losses
-from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Store
+from pcmklog.timeline.entry import Entry
 from pcmklog.words import clock, listing, times
 
-EPISODE = 15.0  # seconds from one loss to the next within one episode
-NEW_RING = 30.0  # seconds in which the new membership is formed
-# Only the releases that list who joined and left, and the plugin, say that nobody did.
-COMPLETE = """
+# Only the plugin, and the versions of Corosync that list who joined and left, say that no node left.
+_index_complete_memberships = index_by_time("""
 select id, node, ts from event
 where (kind = 'totem.membership_formed' and contains(text, 'formed. Members') and coalesce(fields->>'left', '') = '')
   or (kind = 'plugin.membership_stable' and fields->>'left' = '0')
-order by ts, id
-"""
-_complete = index_by_time(COMPLETE)
-LATE = "select id, node, ts from event where kind = 'totem.token_late' order by ts, id"
-_late = index_by_time(LATE)
-BEFORE = 10.0  # seconds before a loss in which the token was late
+""")
+_index_late_tokens = index_by_time("select id, node, ts from event where kind = 'totem.token_late'")
 
 
 @rule("MEM401", "token-lost", "error", reads=("totem.membership_formed", "totem.token_lost"))
 def token_lost(store: Store) -> Iterator[Finding]:
-    """Report losses of Corosync's token; those of one ring at about the same time are one finding."""
-    losses = pair_with_times(store.events("totem.token_lost"))
-    for group in split_runs(losses, lambda last, loss: loss[1] - last[1] <= EPISODE):
-        yield _finding(store, [event for event, _ in group], group[0][1], group[-1][1])
+    """Report the timeouts of Corosync's token."""
+    for entry in select_entries(store, "token-lost", with_routine=True):
+        nodes, last = entry.details.nodes, entry.until or entry.ts
+        has_lost_member = entry.is_routine
+        is_harmless = not has_lost_member and bool(
+            _index_complete_memberships(store).between(nodes, entry.ts, last + MEMBERSHIP_LINES_S)
+        )
+        is_spread = last - entry.ts > ROUNDING_S
+        finding = report_entry(entry, _write_title(entry, is_harmless=is_harmless, is_spread=is_spread))
+        warnings = _index_late_tokens(store).between(nodes, entry.ts - LAST_MOMENTS_S, last)
+        yield replace(
+            finding,
+            node=None,  # the node that misses the token is rarely the faulty one
+            until=finding.until if is_spread else None,
+            evidence=(*finding.evidence, *(row.id for row in warnings)),
+            severity="warning" if is_harmless else None,
+            advice=get_advice("MEM401", "known-node") if entry.details.peer else "",
+            extra={"lost node": entry.details.peer} if entry.details.peer else {},
+        )
 
 
-def _finding(store: Store, group: list[Event], first: float, last: float) -> Finding:
-    nodes = sorted({event.node for event in group if event.node is not None})
-    rounds = max(Counter(event.node for event in group).values())
-    timeout = next((event.fields["ms"] for event in group if event.fields.get("ms")), None)
-    after = f" ({timeout} ms)" if timeout else ""
-    where = f" on {listing(nodes)}" if nodes else ""
-    again = f", {times(rounds)}" if rounds > 1 else ""
-    losses = select_losses(list_member_losses(store), first, last + NEW_RING)
-    lost = {loss.peer for loss in losses if loss.observer in (*nodes, "")}
-    extra = {"lost node": min(lost)} if len(lost) == 1 and lost.isdisjoint(("", *nodes)) else {}
-    complete = not lost and bool(_complete(store).between(nodes, first, last + NEW_RING))
-    at = ", first at" if complete and last - first > 1 else " at"  # a node that was paused logs it afterwards
-    late = [row.id for row in _late(store).between(nodes, first - BEFORE, last)]
-    return Finding(
-        None,
-        f"The Corosync token timed out{after}{where}{at} {clock(get_real_time(first))}{again}"
-        f"{', but no node dropped out of the cluster' if complete else ''}.",
-        at=get_real_time(first),
-        until=get_real_time(last) if last - first > 1 else None,
-        evidence=(*(event.id for event in group), *late),
-        nodes=tuple(nodes),
-        severity="warning" if complete else None,
-        advice=get_advice("MEM401", "known-node") if extra else "",
-        extra=extra,
-    )
+def _write_title(entry: Entry, *, is_harmless: bool, is_spread: bool) -> str:
+    details = entry.details
+    timeout = f" ({details.seconds * 1000:.0f} ms)" if details.seconds else ""
+    where = f" on {listing(details.nodes)}" if details.nodes else ""
+    at = ", first at" if is_harmless and is_spread else " at"  # a node that was paused logs the timeout afterwards
+    again = f", {times(details.count)}" if details.count and details.count > 1 else ""
+    outcome = ", but no node dropped out of the cluster" if is_harmless else ""
+    return f"The Corosync token timed out{timeout}{where}{at} {clock(entry.real_time)}{again}{outcome}."

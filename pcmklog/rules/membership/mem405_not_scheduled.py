@@ -23,58 +23,61 @@ If the pause is longer than the token timeout, the other nodes drop the node fro
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.windows import LOSS_DETECTION_S, NOTABLE_WAIT_S
+from pcmklog.database.near import has_time_between
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.absences import read_absences
+from pcmklog.rules.engine.events import name_entry, select_entries
 from pcmklog.state.nodes.ends.pauses import Pause, find_pauses
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store
+from pcmklog.timeline.entry import Proof
 from pcmklog.words import clock, duration, times
-
-LONG_S = 15.0  # beyond the token timeout
-LOSS_S = 120.0  # between a pause and a loss that it could be blamed for
 
 
 @rule("MEM405", "not-scheduled", "warning", reads=("totem.not_scheduled", "totem.paused", "totem.membership_formed"))
 def not_scheduled(store: Store) -> Iterator[Finding]:
     """Report that Corosync got no CPU time; a node's pauses within a minute are one finding."""
-    for pause in find_pauses(store):
-        events, length, token = pause.events, duration(pause.seconds), f"{(pause.token_s or 0) * 1000:.0f} ms"
-        again = f", {times(len(events))} in all" if len(events) > 1 else ""
-        at = get_real_time(events[0].ts)
-        until = "" if at is None else f" until {clock(at)}"
-        short = f", less than the token timeout ({token})" if pause.is_short else ""
-        is_minor = pause.is_short and (_is_beside_loss(store, pause) or _is_in_start(store, pause))
-        found = Finding(
-            pause.node,
-            f"Corosync on {pause.node} was paused for {length}{until}{again}{short}.",
-            at=at,
-            until=get_real_time(events[-1].ts) if len(events) > 1 else None,
-            evidence=tuple(event.id for event in events),
-            severity="info" if is_minor else None,
-            variant=pause.extent,
-            extra={"length": length, "token": token} if pause.extent else {"length": length},
-        )
-        yield _date_from_timeout(found, pause)
+    pauses: dict[Proof, Pause] = {event.id: pause for pause in find_pauses(store) for event in pause.events}
+    losses = sorted(entry.ts for entry in select_entries(store, "node-lost", "fenced"))
+    for entry in select_entries(store, "software-paused"):
+        pause = pauses[entry.proofs[0]]
+        first, last = pause.events[0].ts, pause.events[-1].ts
+        # A pause below the token timeout must not be mistaken for the cause of a nearby loss.
+        is_near_loss = has_time_between(losses, first - LOSS_DETECTION_S, last + LOSS_DETECTION_S)
+        is_minor = pause.is_short and (is_near_loss or _is_in_start(store, pause.node, first, last))
+        finding = replace(_report_pause(pause), severity="info" if is_minor else None, entry=name_entry(entry))
+        yield _date_from_timeout(finding, pause)
 
 
-def _date_from_timeout(found: Finding, pause: Pause) -> Finding:
-    """Let a long pause begin when the token timed out: the other nodes reacted long before it was logged."""
-    overrun = pause.seconds - (pause.token_s or 0.0)
-    if not pause.extent or overrun <= LONG_S or found.at is None or found.at != pause.ended:
-        return found
-    return replace(found, at=found.at - overrun, until=found.at, names_end=True)
+def _report_pause(pause: Pause) -> Finding:
+    events, length, token = pause.events, duration(pause.seconds), f"{(pause.token_s or 0) * 1000:.0f} ms"
+    at = get_real_time(events[0].ts)
+    until = "" if at is None else f" until {clock(at)}"
+    again = f", {times(len(events))} in all" if len(events) > 1 else ""
+    short = f", less than the token timeout ({token})" if pause.is_short else ""
+    return Finding(
+        pause.node,
+        f"Corosync on {pause.node} was paused for {length}{until}{again}{short}.",
+        at=at,
+        until=get_real_time(events[-1].ts) if len(events) > 1 else None,
+        evidence=tuple(event.id for event in events),
+        variant=pause.extent,
+        extra={"length": length, "token": token} if pause.extent else {"length": length},
+    )
 
 
-def _is_beside_loss(store: Store, pause: Pause) -> bool:
-    since, until = (pause.events[0].ts or 0.0) - LOSS_S, (pause.events[-1].ts or 0.0) + LOSS_S
-    return any(since <= ts <= until for one in read_absences(store) if (ts := one.lost or one.fenced))
+def _date_from_timeout(finding: Finding, pause: Pause) -> Finding:
+    """Let a long pause begin when the token timed out, because the other nodes reacted long before it was logged."""
+    overrun_s = pause.seconds - (pause.token_s or 0.0)
+    if not pause.extent or overrun_s <= NOTABLE_WAIT_S or finding.at is None or finding.at != pause.ended:
+        return finding
+    return replace(finding, at=finding.at - overrun_s, until=finding.at, names_end=True)
 
 
-def _is_in_start(store: Store, pause: Pause) -> bool:
-    """Return whether Corosync was still initialising: its timer counts that time, and it has no token to lose."""
-    first, last = pause.events[0].ts or 0.0, pause.events[-1].ts or 0.0
-    run = find_last_run(store, pause.node, MESSAGING, first)
+def _is_in_start(store: Store, node: str, first: float, last: float) -> bool:
+    """Return whether Corosync was still initialising.  Its timer counts that time, and it has no token to lose."""
+    run = find_last_run(store, node, MESSAGING, first)
     return run is not None and run.began is not None and run.ready is not None and last <= run.ready

@@ -23,67 +23,38 @@ the other nodes wait, or risk running them twice.
 4. @goal node-runs when='When the cause is known'
 """
 
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
+from math import inf
 
-from pcmklog.common.windows import ORDERLY_LEAVE_S
+from pcmklog.common.windows import MEMBER_LIST_DELAY_S, ROUNDING_S, SAME_MOMENT_S, SAME_RESULT_S
 from pcmklog.database.near import index_by_time
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Finding
-from pcmklog.parsers import daemons
+from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.events import name_entry, select_entries
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
-from pcmklog.state.membership.member_losses import (
-    FOREVER,
-    MemberLoss,
-    PlannedStops,
-    find_partitions,
-    is_completed_shutdown,
-    list_member_losses,
-)
-from pcmklog.state.membership.members import map_member_names
-from pcmklog.state.membership.reported_losses import VICTIM_KINDS
 from pcmklog.state.status.status_facts import Stated, are_simultaneous
 from pcmklog.state.virtual_time import get_real_time
-from pcmklog.store import Query, Store, once
+from pcmklog.store import Store
+from pcmklog.timeline.dropouts import DEPARTURES, Dropout, list_member_dropouts, pair_dropouts
 from pcmklog.words import clock, listing
 
-SURE, UNSURE = 0.9, 0.6  # the latter where a few lines say that a node is gone, and none says how
-EPISODE = 60.0  # seconds in which what survivors see of one loss belongs together
-# By the node that is gone.
-ECHOES = """
+LOW_CONFIDENCE = 0.6  # the logs show that a node is gone, but not how it left
+EXPLAINED_BY = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955", "MEM408")
+"""The rules whose findings make it unnecessary to report that status output shows the node as unclean."""
+
+_index_member_lists = index_by_time("""
+select id, node, ts from event where kind in ('quorum.sync_left', 'quorum.members', 'plugin.membership_transitional')
+""")
+# The lines in which Pacemaker's daemons take note of the loss.  Their `node` is the lost node.
+_index_reactions = index_by_time("""
 select id, fields->>'node' as node, ts from event
-where node <> fields->>'node' and (kind = 'plugin.member_lost'
-  or (kind in ('node.state', 'node.status') and fields->>'state' in ('lost', 'offline'))
-  or kind in ('cpg.left', 'node.peer_left', 'dc.left'))
-order by ts, id
-"""
-_echoes = index_by_time(ECHOES)
-MOST_ECHOES = 20
-KNOWN = """
-select id, node, ts from event
-where kind in ('quorum.sync_left', 'quorum.members', 'plugin.membership_transitional') and node is not null
-order by ts, id
-"""
-_lists = index_by_time(KNOWN)
-MISSED = Query(
-    requires="fencing.scheduled",
-    sql="""
-select id, ts, node, fields->>'target' as target from event s
-where kind = 'fencing.scheduled' and regexp_matches(text, 'no longer part of the cluster|un-?expectedly (?:down|lost)')
-  and not regexp_matches(text, '^(Remote|Guest) node') and not exists (
-    select 1 from event r where r.fields->>'target' = s.fields->>'target' and (r.kind in ('fencing.succeeded',
-      'fenced.succeeded', 'fencing.failed', 'fenced.failed', 'fencing.result', 'fencing.gave_up', 'fencing.no_device',
-      'fencing.confirmed_by_hand', 'fencing.query_timed_out', 'fencing.all_failed')))
-order by ts nulls first, id
-""",
-)
-TROUBLE = ("totem.token_lost", "totem.left_without_leave", "node.unclean", "fencing.scheduled", "fencing.planned")
-STOPPING = ("cib.peer_stopping", "controller.peer_stopped", "attrd.set", "cpg.left")
-WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955", "MEM408")
+where node <> fields->>'node' and (kind in ('plugin.member_lost', 'cpg.left', 'node.peer_left', 'dc.left')
+  or (kind in ('node.state', 'node.status') and fields->>'state' in ('lost', 'offline')))
+""")
 
 
 @rule(
@@ -102,178 +73,94 @@ WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955"
     ),
 )
 def peer_lost(store: Store) -> Iterator[Finding]:
-    """Report lost members, by lost node, unless a planned stop or a partition explains the loss."""
-    stops = PlannedStops(store, map_member_names(store))
-    divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in find_partitions(store)]
-    apart = {(loss.observer, loss.peer, loss.ts) for group in find_partitions(store) for loss in group}
-    groups: dict[str, list[list[MemberLoss]]] = defaultdict(list)
-    for loss in list_member_losses(store):
-        if (
-            (loss.observer, loss.peer, loss.ts) in apart
-            or loss.back <= loss.ts
-            or stops.was_stopping(loss.peer, loss.ts)
-        ):
-            continue
-        if any(begin - 20 <= loss.ts <= end + 20 and loss.peer in sides for begin, end, sides in divided):
-            continue
-        mine = groups[loss.peer]
-        if (
-            mine
-            and mine[-1][-1].back > loss.ts
-            and _afterwards(store).issuperset(loss.events)
-            and loss.ts - mine[-1][-1].ts > EPISODE
-        ):
-            continue  # it is still gone
-        if mine and loss.ts - mine[-1][-1].ts <= EPISODE:
-            mine[-1].append(loss)
-        else:
-            mine.append([loss])
-    for group in _together([one for mine in groups.values() for one in mine], store):
-        yield _doubt_loss(store, _finding(store, group), stops)
-    if not groups and not divided and is_excerpt(store):
-        yield from _missed(store)
-
-
-def _doubt_loss(store: Store, finding: Finding, stops: PlannedStops) -> Finding:
-    """Return a loss as a warning if the node is known only by its ID, and may be one that had just been stopped."""
-    if finding.at is None or finding.node is None or not finding.node.startswith("node "):
-        return finding
-    identified = {*map_member_names(store).values()}
-    stopped = [node for node in stops.list_stopping(finding.at, ORDERLY_LEAVE_S, after=0) if node not in identified]
-    stopped = [node for node in stopped if node not in finding.nodes and not node.startswith("node ")]
-    if len(stopped) != 1:
-        return finding
-    title = (
-        f"No leave message arrived from {finding.node} at {clock(finding.at)}, just after {stopped[0]} had been "
-        "stopped cleanly. The logs do not show whether they are the same node."
-    )
-    extra = {"stopped": stopped[0]}
-    return replace(finding, title=title, severity="warning", confidence=UNSURE, variant="after-stop", extra=extra)
-
-
-def _missed(store: Store) -> Iterator[Finding]:
-    """Nodes that the scheduler wants to fence as lost, where a few lines show neither the loss nor the fencing."""
-    told: set[str] = set()
-    for row in store.rows(MISSED):
-        if row.target in told or row.target == row.node:
-            continue
-        told.add(row.target)
-        when = f" at {clock(row.ts)}" if row.ts is not None else ""
-        yield Finding(
-            row.target,
-            f"{row.target} was missing from the cluster{when} and was due to be fenced. No result was logged.",
-            at=row.ts,
-            evidence=(row.id,),
-            nodes=tuple(name for name in (row.target, row.node) if name),
-            confidence=0.8,
+    """Report lost members, unless a planned stop or a partition explains the loss."""
+    departures = select_entries(store, *DEPARTURES, with_routine=True)
+    for entry, dropout in pair_dropouts(departures, list_member_dropouts(store)):
+        finding = Finding(
+            dropout.peers[0] if len(dropout.peers) == 1 else None,
+            _write_title(store, dropout),
+            at=get_real_time(dropout.first),
+            until=get_real_time(dropout.last) if dropout.last - dropout.first > SAME_MOMENT_S else None,
+            evidence=_list_evidence(store, dropout),
+            nodes=(*dropout.peers, *sorted(dropout.witnesses)),
+            entry=name_entry(entry),
         )
+        yield _rate(store, finding, dropout)
 
 
-def _together(groups: list[list[MemberLoss]], store: Store) -> Iterator[list[MemberLoss]]:
-    """What one node lost in one moment is one loss, if none of the lost nodes has logs: then it may be the lost one."""
-    logged = {row.name for row in store.table("node") if row.has_logs}
-    at_once: dict[tuple[str, float], list[list[MemberLoss]]] = defaultdict(list)
-    for group in groups:
-        alone = len({loss.observer for loss in group}) == 1 and group[0].peer not in logged
-        key = (group[0].observer if alone else group[0].peer, group[0].ts)
-        at_once[key].append(group)
-    for same in at_once.values():
-        yield [loss for group in same for loss in group]
-
-
-def _finding(store: Store, group: list[MemberLoss]) -> Finding:
-    first, last = min(loss.ts for loss in group), max(loss.ts for loss in group)
-    peers, witnesses = (
-        sorted({loss.peer for loss in group}),
-        sorted({loss.observer for loss in group if loss.observer}),
-    )
-    at, until = get_real_time(first), get_real_time(last)
-    own = [event for loss in group for event in loss.events]
-    known = any(loss.unexpected for loss in group)
-    usual = not known and len(peers) == 1 and _as_in_shutdown(store, peers[0], own, first)
-    echoes: list[int] = []
-    lists: list[int] = []
-    if at and until:
-        told = (_echoes(store).between([peer], at - 1, until + 4)[:MOST_ECHOES] for peer in peers)
-        echoes = [row.id for rows in told for row in rows]
-        lists = [row.id for row in _lists(store).between(witnesses, at - 1, at + 1.5)]
-    return Finding(
-        peers[0] if len(peers) == 1 else None,
-        f"{peers[0]} left the cluster at {clock(at)}, possibly in a clean shutdown."
-        if usual
-        else _title(store, group, peers, witnesses, at),
-        at=at,
-        until=until if last - first > 2 else None,
-        evidence=tuple(dict.fromkeys((*own, *lists, *echoes))),
-        nodes=(*peers, *witnesses),
-        severity=None if known else "info" if usual else "warning",
-        confidence=SURE if known else UNSURE,
-        extra=_describe_loss(store, group, at),
-    )
-
-
-def _describe_loss(store: Store, group: list[MemberLoss], at: float | None) -> dict[str, str]:
-    """Return the values for the post-mortem, if the logs show that a member was lost unexpectedly at that time."""
-    is_late = all(event in _afterwards(store) for loss in group for event in loss.events)
-    if at is None or is_late or not any(loss.unexpected for loss in group):
-        return {}
-    if was_never_seen(store, group[0].observer, group[0].peer, at):
-        return {"outcome": "stayed out"}
-    is_brief = max(loss.back for loss in group) - group[0].ts < 1
-    returned = " and rejoined within a second" if is_brief else ""
-    return {"outcome": "dropped out", "manner": f"without a clean shutdown{returned}"}
-
-
-def _as_in_shutdown(store: Store, peer: str, proofs: list[int], ts: float) -> bool:
-    """Whether an excerpt shows a step of the peer's shutdown, or only that its daemons left their process groups."""
-    if store.has(*TROUBLE):
-        return False
-    near_by = (event for event in store.events(*STOPPING) if event.ts is None or -EPISODE <= event.ts - ts <= 1)
-    if any(event.fields.get("node") == peer and _stops(event) for event in near_by):
-        return True
-    return all(map(_of_a_daemon, store.known(set(proofs)).values()))
-
-
-def _stops(event: Event) -> bool:
-    if event.kind == "attrd.set":  # the time of the request
-        return event.fields.get("name") == "shutdown" and event.fields.get("new", "").lstrip("0").isdigit()
-    if event.kind == "controller.peer_stopped":
-        return is_completed_shutdown(event)
-    return event.kind != "cpg.left" or "cpg_leave" in event.text
-
-
-def _of_a_daemon(event: Event) -> bool:
-    """These daemons call a node lost as soon as their own peer there exits."""
-    by_itself = daemons.get_role(event.daemon) in ("attrd", "cib", "fencer")
-    return by_itself or event.kind == "cpg.left" or event.text.startswith("Our peer on the DC")
-
-
-def _title(store: Store, group: list[MemberLoss], peers: list[str], witnesses: list[str], at: float | None) -> str:
-    if len(peers) > 1:
+def _write_title(store: Store, dropout: Dropout) -> str:
+    peer, time = listing(dropout.peers), clock(get_real_time(dropout.first))
+    if len(dropout.peers) > 1:
+        witness = listing(dropout.witnesses) or "A node"
+        return f"{witness} lost {peer} at {time}. Either it was isolated, or they failed."
+    if dropout.stopped_node:
         return (
-            f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}. Either it was isolated, "
-            "or they failed."
+            f"No leave message arrived from {peer} at {time}, just after {dropout.stopped_node} had been "
+            "stopped cleanly. The logs do not show whether they are the same node."
         )
-    late = at is not None and all(event in _afterwards(store) for loss in group for event in loss.events)
-    if not any(loss.unexpected for loss in group):
-        if late:
-            return f"{peers[0]} was unclean at {clock(at)}, but the log does not show whether it had left."
-        return f"{peers[0]} left the cluster at {clock(at)}. The log does not show whether it was shut down."
-    if at is not None and was_never_seen(store, group[0].observer, peers[0], at):
-        return f"{peers[0]} was declared dead at {clock(at)} and had not been seen since Heartbeat started."
-    back = max(loss.back for loss in group)
-    returned = f" and was back at {clock(get_real_time(back))}" if back < FOREVER and get_real_time(back) else ""
-    returned = " and was back within a second" if returned and back - group[0].ts < 1 else returned
-    went_on = "took over its resources" if was_taken_over(store, peers[0], at) else "continued without it"
-    rest = f", and {listing(witnesses)} {went_on}" if witnesses and not returned else ""
-    when = f"{'before' if late else 'at'} {clock(at)}"
-    return f"{peers[0]} dropped out of the cluster without a clean shutdown {when}{returned or rest}."
+    if not dropout.is_unexpected:
+        return _write_uncertain_title(dropout, peer, time)
+    if _has_never_joined(store, dropout):
+        return f"{peer} was declared dead at {time} and had not been seen since Heartbeat started."
+    when = f"before {time}" if _is_dated_late(dropout) else f"at {time}"
+    return f"{peer} dropped out of the cluster without a clean shutdown {when}{_describe_outcome(store, dropout)}."
 
 
-@once
-def _afterwards(store: Store) -> set[int]:
-    """Lines that deal with a lost node, any time after the loss."""
-    return {event.id for event in store.events(*VICTIM_KINDS, "node.unclean")}
+def _write_uncertain_title(dropout: Dropout, peer: str, time: str) -> str:
+    """Return the title for an excerpt that shows that a node was gone, but not how it left."""
+    if dropout.resembles_shutdown:
+        return f"{peer} left the cluster at {time}, possibly in a clean shutdown."
+    if _is_dated_late(dropout):
+        return f"{peer} was unclean at {time}, but the log does not show whether it had left."
+    return f"{peer} left the cluster at {time}. The log does not show whether it was shut down."
+
+
+def _describe_outcome(store: Store, dropout: Dropout) -> str:
+    """Return the end of the title, which says when the peer was back or else what the other nodes did."""
+    if dropout.back < inf and get_real_time(dropout.back) is not None:
+        return " and was back within a second" if _is_brief(dropout) else f" and was back at {clock(dropout.back)}"
+    if not dropout.witnesses:
+        return ""
+    has_taken_over = was_taken_over(store, dropout.peers[0], get_real_time(dropout.first))
+    reaction = "took over its resources" if has_taken_over else "continued without it"
+    return f", and {listing(sorted(dropout.witnesses))} {reaction}"
+
+
+def _rate(store: Store, finding: Finding, dropout: Dropout) -> Finding:
+    """Return a finding with its severity, and with the values that its post-mortem may state."""
+    if dropout.stopped_node:
+        extra = {"stopped": dropout.stopped_node}
+        return replace(finding, severity="warning", confidence=LOW_CONFIDENCE, variant="after-stop", extra=extra)
+    if not dropout.is_unexpected:
+        severity = "info" if dropout.resembles_shutdown else "warning"
+        return replace(finding, severity=severity, confidence=LOW_CONFIDENCE)
+    if finding.at is None or dropout.is_late:  # a post-mortem could not say when the node dropped out
+        return finding
+    if _has_never_joined(store, dropout):
+        return replace(finding, extra={"outcome": "stayed out"})
+    rejoined = " and rejoined within a second" if _is_brief(dropout) else ""
+    return replace(finding, extra={"outcome": "dropped out", "manner": f"without a clean shutdown{rejoined}"})
+
+
+def _is_dated_late(dropout: Dropout) -> bool:
+    return dropout.is_late and get_real_time(dropout.first) is not None
+
+
+def _is_brief(dropout: Dropout) -> bool:
+    return dropout.back - dropout.first < ROUNDING_S
+
+
+def _has_never_joined(store: Store, dropout: Dropout) -> bool:
+    """Return whether a starting Heartbeat declared a peer dead because that peer never answered."""
+    return any(was_never_seen(store, node, dropout.peers[0], dropout.first) for node in dropout.witnesses[:1])
+
+
+def _list_evidence(store: Store, dropout: Dropout) -> tuple[int, ...]:
+    """Return the reports of the loss, the lists of the remaining members, and the reactions of Pacemaker."""
+    since = dropout.first - ROUNDING_S
+    lists = _index_member_lists(store).between(dropout.witnesses, since, dropout.first + MEMBER_LIST_DELAY_S)
+    reactions = _index_reactions(store).between(dropout.peers, since, dropout.last + SAME_RESULT_S)
+    return tuple(dict.fromkeys((*dropout.events, *(row.id for row in (*lists, *reactions[:MAX_EVIDENCE])))))
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
@@ -281,13 +168,13 @@ def detect_status(store: Store) -> Iterator[Candidate]:
     for fact in facts_about(store, "node", "unclean"):
         if not fact.says_online and not _runs_beyond_split(store, fact):
             finding = status_finding(fact, fact.name, f"{fact.name} was offline and unclean", variant="unclean")
-            candidate = status_candidate(store, fact, finding, WHY_GONE)
-            # A node may be unclean because it never started well: what its logs say of that is the fault.
+            candidate = status_candidate(store, fact, finding, EXPLAINED_BY)
+            # A node can be unclean because it never started properly.  The errors in its logs are then the fault.
             yield candidate._replace(merge=candidate.merge._replace(by_any="error"))
 
 
 def _runs_beyond_split(store: Store, unclean: Stated) -> bool:
-    """Return whether a node that missed the observer at that time showed the unclean one as online."""
-    others = [one for one in facts_about(store, "node") if are_simultaneous(one, unclean)]
-    apart = {one.snapshot for one in others if one.name == unclean.host and one.state in ("offline", "unclean")}
-    return any(one.snapshot in apart and (one.name, one.state) == (unclean.name, "online") for one in others)
+    """Return whether other output of that time shows the unclean node as online, and the reporting node as gone."""
+    facts = [fact for fact in facts_about(store, "node") if are_simultaneous(fact, unclean)]
+    other_side = {fact.snapshot for fact in facts if fact.name == unclean.host and fact.state in ("offline", "unclean")}
+    return any(fact.snapshot in other_side and (fact.name, fact.state) == (unclean.name, "online") for fact in facts)

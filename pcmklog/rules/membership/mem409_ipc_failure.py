@@ -23,8 +23,9 @@ configuration.
 
 from collections.abc import Iterator
 
+from pcmklog.common.windows import BURST_GAP_S
 from pcmklog.database.near import has_time_between
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.membership.member_losses import PlannedStops
@@ -34,11 +35,10 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, times
 
-EPISODE = 60.0
-AROUND = 10.0  # seconds around the end of a daemon in which its clients complain
+CLIENT_ERRORS_S = 10.0  # seconds around the end of a daemon in which its clients complain
 MANY = 3
 EVICTED = ("ipc.client_evicted", "pacemaker.evicted")
-ORDERED = 300.0  # seconds that a stop may take
+STOP_UNDER_WAY_S = 300.0  # seconds that a stop may take
 MAY_BE_ENDING = "This is normal while Corosync is being stopped; these logs do not show whether it was."
 ENDS = """
 select node, list(ended order by ended) filter (ended is not null) as ended,
@@ -56,11 +56,11 @@ from life where role in ('messaging', 'mcp') group by node
 def ipc_failure(store: Store) -> Iterator[Finding]:
     """Report failures to send messages through Corosync, by node, except around its crashes and stops."""
     stops = PlannedStops(store, map_node_ids(store))
-    told = store.events("cpg.send_failed", "cpg.overloaded", *EVICTED)
-    said = [event for event in told if event.level not in ("debug", "trace", "info") and event.ts is not None]
+    told = store.dated_events("cpg.send_failed", "cpg.overloaded", *EVICTED)
+    said = [event for event in told if event.level not in ("debug", "trace", "info")]
     ends = {row.node: row for row in store.rows(ENDS)} if said else {}
     kept = (event for event in said if not _ending(stops, ends.get(event.node), event))
-    for node, group in split_episodes(store, kept, EPISODE):
+    for node, group in split_episodes(store, kept, BURST_GAP_S):
         if len(group) < MANY and all(event.kind == "cpg.overloaded" for event in group):
             continue
         again = f" ({times(len(group))})" if len(group) > 1 else ""
@@ -77,25 +77,27 @@ def ipc_failure(store: Store) -> Iterator[Finding]:
         )
 
 
-def _ending(stops: PlannedStops, ends: Row | None, event: Event) -> bool:
+def _ending(stops: PlannedStops, ends: Row | None, event: DatedEvent) -> bool:
     """Whether Corosync or Pacemaker of the node ended then, or was being stopped."""
-    ts = event.ts or 0.0
-    if stops.was_stopping(event.node or "", ts, after=AROUND):
+    ts = event.ts
+    if stops.was_stopping(event.node or "", ts, after=CLIENT_ERRORS_S):
         return True
     return ends is not None and (
-        has_time_between(ends.ended or (), ts - AROUND, ts + AROUND)
-        or has_time_between(ends.stopping or (), ts - ORDERED, ts + AROUND)
+        has_time_between(ends.ended or (), ts - CLIENT_ERRORS_S, ts + CLIENT_ERRORS_S)
+        or has_time_between(ends.stopping or (), ts - STOP_UNDER_WAY_S, ts + CLIENT_ERRORS_S)
     )
 
 
-def _may_be_ending(store: Store, node: str, group: list[Event]) -> bool:
+def _may_be_ending(store: Store, node: str, group: list[DatedEvent]) -> bool:
     """Return whether sending failed at the end of a log that has no line of Corosync."""
-    ts = group[0].ts or 0.0
-    is_shown = any(index_messaging_runs(store).list_running(node, ts)) or find_coverage(store).covers(ts, AROUND, node)
+    ts = group[0].ts
+    is_shown = any(index_messaging_runs(store).list_running(node, ts)) or find_coverage(store).covers(
+        ts, CLIENT_ERRORS_S, node
+    )
     return not is_shown and all(event.kind == "cpg.send_failed" for event in group)
 
 
-def _what(group: list[Event]) -> str:
+def _what(group: list[DatedEvent]) -> str:
     """What went wrong first; who was thrown out counts more than what could not be sent."""
     event = next((event for event in group if event.kind in EVICTED), group[0])
     if event.kind == "ipc.client_evicted":

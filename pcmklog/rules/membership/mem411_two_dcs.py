@@ -21,15 +21,16 @@ from collections.abc import Iterator, Mapping
 from itertools import islice
 from operator import attrgetter
 
+from pcmklog.common.windows import LOSS_TO_PLAN_S, MEMBERSHIP_LINES_S
 from pcmklog.database.rows import group_rows
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.state.membership.member_losses import find_partitions
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing
 
-Reign = tuple[Event, float, list[int]]
-HELD = 5.0  # seconds two may hold it while one gives way
+Reign = tuple[DatedEvent, float, list[int]]
+DC_HANDOVER_S = 5.0  # for which two nodes may both be DC while one gives way
 # The last one bounds all: the end of the log.  A controller that takes over as Corosync starts is of the new life.
 ENDS = """
 select node, coalesce(ended, last) as ts, false as anew from life
@@ -46,19 +47,19 @@ order by node, ts
 def two_dcs(store: Store) -> Iterator[Finding]:
     """Report two nodes of one membership that were DC at the same time."""
     reigns = list(_reigns(store))
-    apart = [(group[0].ts - 30, group[-1].ts + 60) for group in find_partitions(store)]
-    told: set[frozenset[str]] = set()
+    apart = [(group[0].ts - MEMBERSHIP_LINES_S, group[-1].ts + LOSS_TO_PLAN_S) for group in find_partitions(store)]
+    reported: set[frozenset[str]] = set()
     for (a, a_end, a_events), (b, b_end, b_events) in _overlapping(reigns):
-        begin, end = max(a.ts or 0.0, b.ts or 0.0), min(a_end, b_end)
+        begin, end = max(a.ts, b.ts), min(a_end, b_end)
         nodes = sorted({a.node or "", b.node or ""})
-        if a.node == b.node or end - begin < HELD or frozenset(nodes) in told:
+        if a.node == b.node or end - begin < DC_HANDOVER_S or frozenset(nodes) in reported:
             continue
         if any(first <= begin <= last for first, last in apart) or not _one_ring(store, nodes, end):
             continue
         begin = _date_merge(store, nodes, begin, end)
-        if end - begin < HELD:
+        if end - begin < DC_HANDOVER_S:
             continue
-        told.add(frozenset(nodes))
+        reported.add(frozenset(nodes))
         yield Finding(
             None,
             f"{listing(nodes)} were both DC of one membership since {clock(begin)}.",
@@ -71,11 +72,11 @@ def two_dcs(store: Store) -> Iterator[Finding]:
 
 def _overlapping(reigns: list[Reign]) -> Iterator[tuple[Reign, Reign]]:
     """Two reigns each that have a moment in common, in the order of the first and then of the second."""
-    by_begin = sorted(range(len(reigns)), key=lambda place: reigns[place][0].ts or 0.0)
+    by_begin = sorted(range(len(reigns)), key=lambda place: reigns[place][0].ts)
     current: list[int] = []
     pairs: list[tuple[int, int]] = []
     for place in by_begin:
-        current = [other for other in current if reigns[other][1] > (reigns[place][0].ts or 0.0)]
+        current = [other for other in current if reigns[other][1] > reigns[place][0].ts]
         pairs += [(min(place, other), max(place, other)) for other in current]
         current.append(place)
     return ((reigns[one], reigns[other]) for one, other in sorted(pairs))
@@ -83,10 +84,10 @@ def _overlapping(reigns: list[Reign]) -> Iterator[tuple[Reign, Reign]]:
 
 def _reigns(store: Store) -> Iterator[Reign]:
     """From the takeover to the release or the end of the controller: the event, the end, and the words in between."""
-    current: dict[str, tuple[Event, list[int]]] = {}
+    current: dict[str, tuple[DatedEvent, list[int]]] = {}
     ends: dict[str, list[Row]] = group_rows(store.rows(ENDS), "node")
-    for event in store.events("dc.taken", "dc.released", "dc.set", "dc.conflict"):
-        if event.node is None or event.ts is None:
+    for event in store.dated_events("dc.taken", "dc.released", "dc.set", "dc.conflict"):
+        if event.node is None:
             continue
         if event.node in current and event.ts > _end(ends[event.node], current[event.node][0]):
             began, words = current.pop(event.node)
@@ -104,9 +105,9 @@ def _reigns(store: Store) -> Iterator[Reign]:
         yield began, _end(ends[node], began), words
 
 
-def _end(ends: list[Row], taken: Event) -> float:
+def _end(ends: list[Row], taken: DatedEvent) -> float:
     """When the life of the controller that took over ended, at the latest."""
-    ts = taken.ts or 0.0
+    ts = taken.ts
     after = islice(ends, bisect_left(ends, ts, key=lambda row: row.ts), None)
     return next((row.ts for row in after if row.ts > ts or not row.anew), ts)
 

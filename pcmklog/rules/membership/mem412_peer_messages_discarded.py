@@ -19,7 +19,7 @@ fencing requests are lost.
 
 from collections.abc import Iterator
 
-from pcmklog.model import Event, Finding
+from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -33,13 +33,13 @@ UNREADABLE = ("Invalid message", "Nodeid mismatch", "CPG message")
 @rule("MEM412", "peer-messages-discarded", "error", reads=("cib.message_discarded", "cpg.message_invalid", "dc.set"))
 def peer_messages_discarded(store: Store) -> Iterator[Finding]:
     """Report messages that a node discarded, in one finding for each receiver and sender."""
-    groups: dict[tuple[str, str], list[Event]] = {}
-    for event in store.events("cib.message_discarded", "cpg.message_invalid"):
+    groups: dict[tuple[str, str], list[DatedEvent]] = {}
+    for event in store.dated_events("cib.message_discarded", "cpg.message_invalid"):
         sender = _sender(event)
-        if event.node is not None and event.ts is not None and sender:
+        if event.node is not None and sender:
             groups.setdefault((event.node, sender), []).append(event)
     for (receiver, sender), events in groups.items():
-        first, last = events[0].ts or 0.0, events[-1].ts or 0.0
+        first, last = events[0].ts, events[-1].ts
         if len(events) < MANY or last - first < LONG:
             continue
         reason = events[0].fields.get("reason", "")
@@ -55,7 +55,7 @@ def peer_messages_discarded(store: Store) -> Iterator[Finding]:
         )
 
 
-def _sender(event: Event) -> str:
+def _sender(event: DatedEvent) -> str:
     """Whose message was thrown away; of an unreadable one as far as it can be told."""
     if event.kind == "cib.message_discarded":
         return event.fields.get("node", "")

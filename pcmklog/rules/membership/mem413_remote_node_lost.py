@@ -20,54 +20,34 @@ down.
 
 from collections.abc import Iterator
 
-from pcmklog.common.spans import split_runs
+from pcmklog.common.windows import MEMBERSHIP_LINES_S, SAME_RESULT_S
 from pcmklog.database.near import index_by_time
-from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.events import name_entry, select_entries
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES, MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.store import Query, Row, Store
+from pcmklog.state.virtual_time import get_real_time
+from pcmklog.store import Store
+from pcmklog.timeline.dropouts import DEPARTURES, Dropout, list_remote_dropouts, pair_dropouts
+from pcmklog.timeline.entry import Entry
 from pcmklog.words import clock, listing
 
-EPISODE = 60.0  # seconds in which several members report one loss
-FOREVER = float("inf")
-LOST = Query(
-    requires="controller.remote_lost | remote.taken_over | fencing.scheduled",
-    sql="""
-select id, ts, node as observer, kind, text, coalesce(fields->>'node', fields->>'target') as node from event
-where kind in ('controller.remote_lost', 'remote.taken_over')
-  or (kind = 'fencing.scheduled' and regexp_matches(text, '^(Remote|Guest) node'))
-order by ts nulls first, id
-""",
-)
-# The operations that broke off with the connection, and what the members saw of the node.
-AROUND = """
-with gone as (
-  select distinct coalesce(fields->>'node', fields->>'target') as node from event
-  where kind in ('controller.remote_lost', 'remote.taken_over')
-    or (kind = 'fencing.scheduled' and regexp_matches(text, '^(Remote|Guest) node'))
-)
-select e.id, e.ts, g.node from event e join gone g on e.fields->>'node' = g.node or e.fields->>'rsc' = g.node
-where e.kind in ('resource.timed_out', 'resource.failed', 'resource.result')
-  or (e.kind in ('node.state', 'node.status') and e.fields->>'node' = g.node and e.fields->>'state' = 'lost')
-order by e.ts, e.id
-"""
-_around = index_by_time(AROUND)
-MOST_AROUND = 12
-BACK = """
+# The operations that broke off with the connection, which is a resource with the node's name, and the node's new state.
+_index_effects = index_by_time("""
+select id, ts, unnest(list_distinct([fields->>'node', fields->>'rsc'])) as node from event
+where kind in ('resource.timed_out', 'resource.failed', 'resource.result')
+union all
+select id, ts, fields->>'node' from event where kind in ('node.state', 'node.status') and fields->>'state' = 'lost'
+""")
+_index_returns = index_by_time("""
 select id, ts, fields->>'node' as node from event
 where kind = 'remote.announced' or (kind in ('node.state', 'node.status') and fields->>'state' = 'member')
-order by ts, id
-"""
-_backs = index_by_time(BACK)
-SERVICES = """
-select row_number() over (order by resource, began) as id, source as node, coalesce(noticed, began) as ts, resource
-from outage
+""")
+_index_outages = index_by_time("""
+select 0 as id, source as node, coalesce(noticed, began) as ts, resource from outage
 where cause = 'node lost' and form <> 'connection'
-order by id
-"""
-_services = index_by_time(SERVICES)
+""")
 
 
 @rule(
@@ -77,36 +57,33 @@ _services = index_by_time(SERVICES)
     reads=("controller.remote_lost", "remote.taken_over", "fencing.scheduled", "remote.announced"),
 )
 def remote_node_lost(store: Store) -> Iterator[Finding]:
-    """Report lost connections to Pacemaker Remote nodes, by node and episode."""
-    for node, rows in group_rows((row for row in store.rows(LOST) if row.node), "node").items():
-        episodes = split_runs(rows, lambda last, row: row.ts is None or last.ts is None or row.ts - last.ts < EPISODE)
-        yield from (_finding(store, node, episode) for episode in episodes)
+    """Report lost connections to Pacemaker Remote nodes."""
+    departures = select_entries(store, *DEPARTURES, with_routine=True)
+    for entry, dropout in pair_dropouts(departures, list_remote_dropouts(store)):
+        yield _report_loss(store, entry, dropout)
 
 
-def _finding(store: Store, node: str, episode: list[Row]) -> Finding:
-    at = episode[0].ts
-    around, back, stopped = [], None, []
-    if at is not None:
-        around = _around(store).between([node], at - 5, at + 5)[:MOST_AROUND]
-        back = next((row for row in _backs(store).between([node], at, FOREVER) if row.ts > at), None)
-        stopped = sorted({row.resource for row in _services(store).between([node], at - 5, at + 30)})
-    what = "guest node" if any(row.text.startswith("Guest") for row in episode) else "remote node"
-    until = f", back at {clock(back.ts)}" if back is not None else ""
-    first = sorted(episode, key=lambda row: row.kind != "controller.remote_lost")
-    hosted = what == "guest node" and first[0].kind == "controller.remote_lost"  # its host holds the connection
+def _report_loss(store: Store, entry: Entry, dropout: Dropout) -> Finding:
+    (node,), ts, at = dropout.peers, dropout.first, get_real_time(dropout.first)
+    reports = store.known(dropout.events)
+    is_guest = any(event.text.startswith("Guest") for event in reports.values())
+    # The connection to a guest is held by its host, so the node that lost the connection is affected too.
+    is_host_known = is_guest and reports[dropout.events[0]].kind == "controller.remote_lost"
+    back = None if at is None else _index_returns(store).after(node, ts)
+    effects = _index_effects(store).between([node], ts - SAME_RESULT_S, ts + SAME_RESULT_S)[:MAX_REPEATS]
+    outages = _index_outages(store).between([node], ts - SAME_RESULT_S, ts + MEMBERSHIP_LINES_S)
+    stopped = listing(sorted(row.resource for row in outages))
+    returned = f", back at {clock(back.ts)}" if back else ""
     return Finding(
         node,
-        f"The connection to {what} {node} was lost at {clock(at)}{until}.",
+        f"The connection to {'guest' if is_guest else 'remote'} node {node} was lost at {clock(at)}{returned}.",
         at=at,
-        until=back.ts if back is not None else None,
-        evidence=(
-            *(row.id for row in first[:MAX_COURSE_LINES]),
-            *(row.id for row in around),
-            *((back.id,) if back is not None else ()),
-        ),
-        explanation=(f"{listing(stopped)} ran there and had to be recovered on another node." if stopped else ""),
-        nodes=tuple(dict.fromkeys(filter(None, (node, first[0].observer)))) if hosted else (),
-        advice=get_advice("MEM413", "guest-node") if what == "guest node" else "",
+        until=back.ts if back else None,
+        evidence=(*dropout.events[:MAX_COURSE_LINES], *(row.id for row in (*effects, back) if row)),
+        explanation=f"{stopped} ran there and had to be recovered on another node." if stopped else "",
+        nodes=(node, *dropout.witnesses[:1]) if is_host_known else (),
+        advice=get_advice("MEM413", "guest-node") if is_guest else "",
         extra={"resource": node},
         resources=(node,),
+        entry=name_entry(entry),
     )

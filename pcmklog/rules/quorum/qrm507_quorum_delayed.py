@@ -18,66 +18,65 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
-from pcmklog.common.windows import ROUNDING_S
-from pcmklog.database.near import TimeIndex, index_by_time
-from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.common.windows import PEER_DISCOVERY_S, SAME_MOMENT_S
+from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import coalesce
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.events import name_entry, select_entries
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
-from pcmklog.state.nodes.run_index import find_last_run, list_started_runs
-from pcmklog.store import Query, Row, Store
+from pcmklog.state.nodes.run_index import find_last_run, find_run_at
+from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing
 
-LATE = 10.0
-ALONE_S = 30.0  # knet needs some pings to bring a link up
-SAID = Query(
-    requires="quorum.waiting_for_all | quorum.still_lost",
-    sql="""
-select id, node, ts from event where kind in ('quorum.waiting_for_all', 'quorum.still_lost')
-""",
+LATE_QUORUM_S = 10.0  # a shorter wait is part of every startup
+_index_waits = index_by_time(
+    "select id, node, ts from event where kind in ('quorum.waiting_for_all', 'quorum.still_lost')"
 )
-_said = index_by_time(SAID)
+_index_gains = index_by_time("select id, node, ts from event where kind = 'quorum.gained'")
 
 
 @rule("QRM507", "quorum-delayed", "info", reads=("quorum.waiting_for_all", "quorum.still_lost", "quorum.gained"))
 def quorum_delayed(store: Store) -> Iterator[Finding]:
     """Report each startup after which quorum came late, with the time from the start to the first quorum."""
-    for row in _waits(store):
-        said = [word.id for word in _said(store).between([row.node], row.began, row.gained)[:10]]
-        finding = Finding(
-            row.node,
-            f"{row.node} gained quorum {duration(row.gained - row.began)} after its startup at {clock(row.began)}.",
-            at=row.began,
-            until=row.gained,
-            evidence=tuple(event for event in (row.event, *said, row.began_event) if event is not None),
-        )
-        yield _report_isolation(store, finding, row) or finding
+    for entry in select_entries(store, "quorum-gained", with_routine=True):
+        for node in entry.affected_nodes:
+            if finding := _report_wait(store, node, entry.ts):
+                yield replace(finding, entry=name_entry(entry))
 
 
-def _report_isolation(store: Store, finding: Finding, run: Row) -> Finding | None:
-    """Return the finding as a warning if the node did not find peers that ran all the while, and then joined."""
-    isolation = find_isolation(store, run.node, run.gained - ROUNDING_S) if run.gained - run.began >= ALONE_S else None
-    if isolation is None or find_last_membership(store, run.node, run.gained + ROUNDING_S) < run.began:
+def _report_wait(store: Store, node: str, ts: float) -> Finding | None:
+    """Return a finding if a node gained quorum at this time for the first time since its start, and had to wait."""
+    run = find_run_at(store, node, MESSAGING, ts)
+    if run is None or run.began is None:
         return None
-    others = filter(None, (find_last_run(store, peer, "messaging", run.gained) for peer in isolation.peers))
-    if not (peers := [other.node for other in others if coalesce(other.began, -inf) <= run.began]):
+    gain = _index_gains(store).first(node, run.began)
+    if gain is None or abs(gain.ts - ts) > SAME_MOMENT_S or gain.ts - run.began < LATE_QUORUM_S:
         return None
+    waits = _index_waits(store).between([node], run.began, gain.ts)[:MAX_REPEATS]
+    if not waits or waits[0].ts == gain.ts:
+        return None
+    length, start = duration(gain.ts - run.began), clock(run.began)
+    before = tuple(event for event in (*(wait.id for wait in waits), run.began_event) if event is not None)
+    title = f"{node} gained quorum {length} after its startup at {start}."
+    finding = Finding(node, title, at=run.began, until=gain.ts, evidence=(gain.id, *before))
+    if not (peers := _list_unreached_peers(store, node, run.began, gain.ts)):
+        return finding
     title = (
-        f"{run.node} stayed alone and without quorum for {duration(run.gained - run.began)} after its startup at "
-        f"{clock(run.began)}, although Corosync was running on {listing(peers)}."
+        f"{node} stayed alone and without quorum for {length} after its startup at {start}, "
+        f"although Corosync was running on {listing(peers)}."
     )
-    waits_first = (*finding.evidence[1:], *finding.evidence[:1])
-    return replace(finding, title=title, evidence=waits_first, severity="warning", variant="isolated-start")
+    return replace(finding, title=title, evidence=(*before, gain.id), severity="warning", variant="isolated-start")
 
 
-def _waits(store: Store) -> Iterator[Row]:
-    """The lives of Corosync that said that they waited, with when they `gained` quorum."""
-    gains, waits = (
-        TimeIndex(store.events("quorum.gained")),
-        TimeIndex(store.events("quorum.waiting_for_all", "quorum.still_lost")),
-    )
-    for run in list_started_runs(store, "messaging"):
-        if run.began is not None:
-            gain, wait = (told.first(run.node, run.began, coalesce(run.ended, inf)) for told in (gains, waits))
-            if gain and wait and wait.ts < gain.ts and gain.ts - run.began >= LATE:
-                yield add_columns(run, gained=gain.ts, event=gain.id)
+def _list_unreached_peers(store: Store, node: str, began: float, gained: float) -> list[str]:
+    """Return the peers that ran during the whole wait, if the node stayed alone until it finally joined them."""
+    if gained - began < PEER_DISCOVERY_S:
+        return []
+    isolation = find_isolation(store, node, gained - SAME_MOMENT_S)
+    if isolation is None or find_last_membership(store, node, gained + SAME_MOMENT_S) < began:
+        return []
+    runs = (find_last_run(store, peer, MESSAGING, gained) for peer in isolation.peers)
+    return [run.node for run in runs if run and coalesce(run.began, -inf) <= began]

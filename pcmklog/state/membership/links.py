@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.spans import split_runs
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import DatedEvent, Event
@@ -100,9 +101,14 @@ def find_outage(
     return DeadLink(link, pair, setup.ts, setup.id, back, was_never_up=True) if setup and not before else None
 
 
-def _name_ends(store: Store, event: Event) -> Pair:
+def name_other_end(store: Store, event: Event) -> str:
+    """Return the peer in a line of knet: its name or, if that is not known, "node" and its ID."""
     host = event.fields.get("host", "")
-    return frozenset((event.node or "", _name_hosts(store).get(host, f"node {host}")))
+    return _name_hosts(store).get(host, f"node {host}")
+
+
+def _name_ends(store: Store, event: Event) -> Pair:
+    return frozenset((event.node or "", name_other_end(store, event)))
 
 
 @once
@@ -136,20 +142,43 @@ def _read_configured(store: Store) -> Mapping[str | None, list[DatedEvent]]:
 
 
 class LinkChange(NamedTuple):
-    """The first line that either end logged when a link between two `nodes` went down, or came up again."""
+    """A link between two `nodes` went down, or came up again.  The `events` are the lines that its two ends logged.
+
+    For a fall, `previous` and `following` are the times of the nearest lines that say that the link was up.
+    """
 
     link: str
     nodes: Pair
-    is_up: bool
-    event: Event
+    events: Sequence[DatedEvent]
+    previous: float | None = None
+    following: float | None = None
+
+    @property
+    def is_up(self) -> bool:
+        """Whether the link came up."""
+        return self.events[0].kind != DOWN
 
 
 def list_link_changes(store: Store) -> Iterator[LinkChange]:
     """Yield the changes of each link in order of time, from its first fall on."""
     for pair, histories in _read_histories(store).items() if store.has(DOWN) else ():
         for link, history in histories.items():
-            is_up = True
-            for event in history:
-                if is_up == (event.kind == DOWN):
-                    is_up = not is_up
-                    yield LinkChange(link, pair, is_up, event)
+            runs = split_runs(history, lambda last, event: (last.kind == DOWN) == (event.kind == DOWN))
+            for before, run, after in zip([[], *runs], runs, [*runs[1:], []], strict=False):
+                previous, following = before[-1].ts if before else None, after[0].ts if after else None
+                if run[0].kind == DOWN:
+                    for events in _split_falls(run):
+                        yield LinkChange(link, pair, events, previous, following)
+                elif before:
+                    yield LinkChange(link, pair, run[:1])
+
+
+def _split_falls(lines: Sequence[DatedEvent]) -> list[list[DatedEvent]]:
+    """Group the lines of each fall.  An end logs a fall once, so the link was up between two lines of the same end."""
+    falls: list[list[DatedEvent]] = []
+    for line in lines:
+        if not falls or any(line.node == other.node for other in falls[-1]):
+            falls.append([line])
+        else:
+            falls[-1].append(line)
+    return falls

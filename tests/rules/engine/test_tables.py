@@ -89,6 +89,14 @@ def test_the_example_of_the_manual_gives_what_the_manual_says(tmp_path):
     ].splitlines()
 
 
+def test_the_event_rule_of_the_manual_gives_what_the_manual_says(tmp_path):
+    files = dict(EXAMPLE_FILE.findall((ROOT / "docs/contribute/writing-rules.md").read_text("utf-8")))
+    bundle(tmp_path, files)
+    (found,) = analyze_briefly([tmp_path / "cluster.log"], rules=[tmp_path / "events"], select=["SIT"])["findings"]
+    assert f"{found['severity']} {found['code']} {found['title']}" == files["event_findings"].strip()
+    assert found["timeline_entry"] == {"kind": "node-lost", "node": found["node"], "at": found["at"]}
+
+
 def test_the_page_of_a_rule_lists_all_its_detectors():
     page = CliRunner().invoke(rules_app, ["show", "RSC802"]).output
     table = packaged_tables()["RSC802"]
@@ -179,3 +187,8 @@ def test_a_line_entry_of_a_user_also_matches_programs_that_are_named_like_agents
     logs = bundle(tmp_path / "logs", {"messages": f"{log}Nov  2 10:05:00 birch tomcat[2]: frobnicator 3 broke\n"})
     titles = [finding["title"] for finding in analyze_briefly([logs], rules=[site])["findings"]]
     assert "The frobnicator of birch broke." in titles
+
+
+def test_a_table_alone_is_a_rule_of_the_user_only_if_the_user_wrote_it(tmp_path):
+    origins = {known.code: known.origin for known in rules([bundle(tmp_path, {"whole.toml": WHOLE_RULE})])}
+    assert (origins["MEM403"], origins["ZZZ001"]) == ("built-in", "user")

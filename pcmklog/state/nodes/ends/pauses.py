@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import BASELINE_S, BURST_GAP_S, PEER_DISCOVERY_S, SAME_MOMENT_S
 from pcmklog.database.once import once_per_bundle
-from pcmklog.model import Event
+from pcmklog.model import DatedEvent, Event
 from pcmklog.parsers import daemons
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.episodes import group_episodes
@@ -39,7 +39,7 @@ class Pause(NamedTuple):
     ended: float | None
     seconds: float
     token_s: float | None
-    events: tuple[Event, ...] = ()
+    events: tuple[DatedEvent, ...] = ()
     extent: Extent = ""
 
     @property
@@ -73,13 +73,14 @@ def find_pauses(store: Store) -> list[Pause]:
     return pauses
 
 
-def _measure_pause(store: Store, node: str, events: Sequence[Event]) -> Pause:
-    longest = max(events, key=lambda event: _parse_seconds(event, "ms"))
-    token_s = _parse_seconds(longest, "limit") / THRESHOLD_SHARE or (find_token_ms(store, node) or 0) / 1000
-    return Pause(node, get_real_time(longest.ts), _parse_seconds(longest, "ms"), token_s or None, tuple(events))
+def _measure_pause(store: Store, node: str, events: Sequence[DatedEvent]) -> Pause:
+    longest = max(events, key=lambda event: parse_seconds(event, "ms"))
+    token_s = parse_seconds(longest, "limit") / THRESHOLD_SHARE or (find_token_ms(store, node) or 0) / 1000
+    return Pause(node, get_real_time(longest.ts), parse_seconds(longest, "ms"), token_s or None, tuple(events))
 
 
-def _parse_seconds(event: Event, field: str) -> float:
+def parse_seconds(event: Event, field: str) -> float:
+    """Return in seconds a field that has milliseconds, or 0 if the event lacks it."""
     text = event.fields.get(field, "")
     return float(text) / 1000 if text.replace(".", "", 1).isdecimal() else 0.0
 
