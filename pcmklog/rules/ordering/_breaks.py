@@ -131,9 +131,8 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     if onset.basis == "seen" or (onset.sign == "fencing" and onset.latest - max(earliest, loss.since) <= SAME_MOMENT_S):
         at = max(last, min(onset.ts, back))
         found = found._replace(at=at, when=f"at {clock(at)}")
-        is_of_cluster = (
-            onset.sign == "last line" and at - last <= TRAILING_LINES_S
-        )  # no other program fell silent with it
+        # No other program fell silent with it.
+        is_of_cluster = onset.sign == "last line" and at - last <= TRAILING_LINES_S
         may_have_hung = is_of_cluster and _was_fenced_in_silence(store, found, back)
         return found._replace(ending="unasked-or-hung") if may_have_hung else found
     if onset.sign == "no response":

@@ -110,9 +110,8 @@ def _connections(store: Store) -> Iterator[Finding]:
     groups: dict[tuple[str | None, str], list[Event]] = {}
     for event in store.events("drbd.connection", "drbd.refused"):
         name = name_volume(event.fields.get("device", ""))
-        told = any(
-            _same(event, other, name) and _near(event, other, EPISODE_GAP_S) for other in parted
-        )  # that tells more
+        # That finding says more.
+        told = any(_same(event, other, name) and _near(event, other, EPISODE_GAP_S) for other in parted)
         told |= event.id in diverged
         if not told and (event.kind == "drbd.refused" or {event.fields.get("from"), event.fields.get("to")} & BROKEN):
             groups.setdefault((event.node, name), []).append(event)

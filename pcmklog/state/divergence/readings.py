@@ -266,9 +266,8 @@ def _list_states(store: Store, node: str, attempt: Attempt, first: Trouble) -> I
     run = find_last_run(store, node, MESSAGING, first.line.ts + SAME_MOMENT_S)
     if run and run.how == "running" and run.ready and run.ready >= attempt.at - SAME_MOMENT_S:
         yield "corosync_runs"
-        if (
-            run.ready <= first.line.ts - CONNECT_GIVE_UP_S
-        ):  # pacemakerd gives up five seconds after its last attempt to connect
+        # pacemakerd gives up five seconds after its last attempt to connect.
+        if run.ready <= first.line.ts - CONNECT_GIVE_UP_S:
             yield "corosync_was_ready"
 
 

@@ -351,9 +351,8 @@ class _LossDater:
         until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SAME_MOMENT_S)
         since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
         if since is not None and (startup := self._startups.after(signs.node, since)):
-            of_boot = self._startups.between(
-                [signs.node], startup.ts, startup.ts + QUICK_REBOOT_S
-            )  # syslog starts late
+            # The syslog daemon starts late.
+            of_boot = self._startups.between([signs.node], startup.ts, startup.ts + QUICK_REBOOT_S)
             starts = (row.ts - parse_boot_duration(row.fields.get("duration", "")) for row in of_boot)
             until = min(until, min(starts) - SAME_MOMENT_S)
         last = load_event_times(self._store)[signs.node].last(before=until)

@@ -135,9 +135,8 @@ def _add_transitions(out: _Operation, plans: list[Transition]) -> None:
     first = True
     begin = bisect_left(plans, out.began - ROUNDING_S, key=_get_time)
     for plan in plans[begin : bisect_right(plans, out.until + ROUNDING_S, key=_get_time)]:
-        if (
-            plan.scheduler == out.node and plan.ts >= out.left - ROUNDING_S
-        ):  # what it planned on its own, out of the ring
+        # This is what the node planned on its own, outside the ring.
+        if plan.scheduler == out.node and plan.ts >= out.left - ROUNDING_S:
             continue
         loss = out.kind == "failover" and first and plan.ts <= out.began + LOSS_TO_PLAN_S and plan.scheduler != out.node
         first = first and plan.scheduler == out.node

@@ -34,9 +34,8 @@ def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
             continue
         if row.stage == "request":
             earlier = requests.get(key)
-            if row.task == "monitor" or (
-                earlier and row.ts - earlier.ts <= SAME_RESULT_S
-            ):  # the DC and the node both log it
+            # The DC and the node both log it.
+            if row.task == "monitor" or (earlier and row.ts - earlier.ts <= SAME_RESULT_S):
                 continue
             if row.ts - unrequested.pop(key, -inf) <= ROUNDING_S:
                 continue

@@ -150,9 +150,8 @@ def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[DatedEve
     last = own or next(starts, None)
     if signs and (last is None or signs[-1].ts > last.ts):
         sign, ages = signs[-1], [at - one.ts for one in signs if one.kind == CONNECT_FAILED]
-        is_older = any(
-            COMMAND_EFFECT_S < age <= 3 * COMMAND_EFFECT_S for age in ages
-        )  # else one fault may have cut off both
+        # Otherwise one fault may have cut off both.
+        is_older = any(COMMAND_EFFECT_S < age <= 3 * COMMAND_EFFECT_S for age in ages)
         is_failing = sign.kind == CONNECT_FAILED and ages[-1] <= COMMAND_EFFECT_S and is_older
         support = cite("inferred", sign.id, sign.ts, sign.node)
         return conclude("DeviceVoteMissing", support, "cause", why="no server") if is_failing else None

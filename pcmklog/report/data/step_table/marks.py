@@ -147,9 +147,8 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
         if ends > 1:
             cell.words.append([f"ended {ends} times in all"])
         reason = next((failure.event for failure in column.sequence.failures if failure.event), None)
-        cell.mark = Mark(
-            Urgency.FAILURE, coalesce(run.ended, inf) + ROUNDING_S, reason or cell.proof
-        )  # after its reason
+        # The mark comes after its reason.
+        cell.mark = Mark(Urgency.FAILURE, coalesce(run.ended, inf) + ROUNDING_S, reason or cell.proof)
         column.cells[title], column.own_rows[title] = cell, ""
         column.named_roles.add(run.role)
     return column.cells[title]

@@ -85,9 +85,8 @@ def _list_sides(case: Case) -> Iterator[Side]:
             boots = (row for row in case.store.table("boot") if row.node == episode.target and row.ts > asked)
             boot = min(boots, key=lambda row: row.ts, default=None)
             ends = (row.ended for row in read_fencings(case.store) if row.target == episode.target and row.is_done)
-            is_cut = boot and not any(
-                at and asked + 2 * REQUEST_TO_LAST_LINE_S < at < boot.ts for at in ends
-            )  # else it was only quiet
+            # Otherwise the node was only quiet.
+            is_cut = boot and not any(at and asked + 2 * REQUEST_TO_LAST_LINE_S < at < boot.ts for at in ends)
             yield Side(
                 episode.target, episode.askers, asked, boot.last if boot and is_cut else None, episode.rows[0].id
             )

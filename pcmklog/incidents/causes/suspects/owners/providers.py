@@ -79,9 +79,8 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
         if provider.resource == error.resource or not is_missed:
             continue
         runs = [run for run in list_runs(case.store) if run.resource == provider.resource and run.role == "started"]
-        began = (
-            at - ROUNDING_S if finding.operation == "monitor" else subject.began + ROUNDING_S
-        )  # a monitor's is not logged
+        # A monitor's is not logged.
+        began = at - ROUNDING_S if finding.operation == "monitor" else subject.began + ROUNDING_S
         state = describe_provider_state(runs, node, began, at, is_start=finding.operation == "start")
         if state == "elsewhere" and (is_remote or are_colocated(cib, error.resource, provider.resource)):
             continue
