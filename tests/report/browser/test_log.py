@@ -75,6 +75,11 @@ def test_the_log_opens_at_the_incident_and_a_hit_leads_to_the_lines_around_it(re
     assert len(reader.read(ROWS)) > 50
 
 
+def test_a_range_within_one_second_is_labelled_with_its_fractions(reader, small):
+    reader.open(small[1], query="?q=order&from=2026-11-22T06:10:13.100Z&to=2026-11-22T06:10:13.800Z")
+    assert "06:10:13.100 to 11-22 06:10:13.800" in reader.read("#log-chips button")[0]
+
+
 def test_like_lines_are_hidden_and_filters_come_back_from_the_address(reader, small):
     reader.open(small[1], query="?q=order+360&program=shop")
     assert 1 < len(reader.read(ROWS)) < 20

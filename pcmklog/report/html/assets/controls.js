@@ -4,7 +4,7 @@ import { byId, formatCount, getField, makeButton, makeCitation } from "./dom.js"
 import { NO_FILTERS, readFilter, showsDetail } from "./filter.js";
 import { parseQuery, removeFilters } from "./query.js";
 import { findStory } from "./story.js";
-import { DAY_MS, formatTime, parseTime } from "./time.js";
+import { DAY_MS, formatRange, formatTime, parseTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table} Table */
 
@@ -98,7 +98,7 @@ export function showStatus(table, rows, filtered) {
   const inFiles = file ? 0 : rows.filter((row) => !table.at[row]).length;
   const chips = [];
   if (file) chips.push(makeChip(`${file} ×`, { file: "", line: "" }));
-  if (range) chips.push(makeChip(`${range.map((end) => formatTime(end).slice(5, 19)).join(" to ")} ×`, { from: "", to: "" }));
+  if (range) chips.push(makeChip(`${formatRange(range)} ×`, { from: "", to: "" }));
   if (hidden) chips.push(makeChip(`${formatCount(hidden, "kind")} of line hidden ×`, { like: "" }));
   if (view) chips.push(makeChip(view === "files" ? "only files ×" : "only recognised lines ×", { view: "" }));
   if (readParameter("evidence")) chips.push(makeChip("only evidence ×", { evidence: "" }));

@@ -43,6 +43,13 @@ export const formatLoggedTime = (ms, isCoarse) => formatTime(ms).slice(0, isCoar
 /** A time range, or one time if both ends look the same. @param {string} from @param {string} to */
 export const joinTimes = (from, to) => (from === to ? from : `${from} to ${to}`);
 
+/** A chosen range without its year.  A range within one second needs its fractions. @param {number[]} range */
+export function formatRange(range) {
+  const [from, to] = range.map((end) => formatTime(end).slice(5));
+  const [fromSecond, toSecond] = [from, to].map((time) => time.split(".")[0]);
+  return fromSecond === toSecond ? joinTimes(from, to) : joinTimes(fromSecond, toSecond);
+}
+
 /**
  * The moment at which a clock shows a date and time; NaN if the text is none.
  * When summer time ends, a clock shows a time twice, and the moment that is closer to `near` is taken.

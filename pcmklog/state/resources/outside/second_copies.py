@@ -114,7 +114,6 @@ class Stray(NamedTuple):
 
 def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
     """Yield the starts that the cluster never noticed, of resources that it runs on another node in the end."""
-    end = find_coverage(store).find_end()
     for name in resources:
         place, service, units = (
             find_places(store).get(name),
@@ -124,6 +123,7 @@ def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
         if not (units and place and place.nodes and service) or service.form in ("clone", "promotable"):
             continue
         for node in (row.name for row in store.table("node") if row.has_logs and row.name not in place.nodes):
+            end = find_coverage(store).find_end()
             logged = None if end is None else find_outside_start(store, [name], [node], end)
             unit, ts = (logged.unit, logged.ts) if logged else _find_typed_start(store, units, node)
             if unit and store.one(LATER_OPERATION, name, node, ts) is None:
