@@ -333,11 +333,6 @@ def count_common_start(texts: Sequence[str]) -> int:
     return min(map(len, texts), default=0)
 
 
-def shorten_at_character(text: str, limit: int) -> str:
-    """Return at most `limit` characters of a message, with an ellipsis if it was cut."""
-    return text if len(text) <= limit else f"{text[: limit - 1].rstrip()}…"
-
-
 def times(count: int) -> str:
     """Format a count of occurrences: `once`, `twice`, `7 times`."""
     return {1: "once", 2: "twice"}.get(count, f"{count} times")

@@ -19,8 +19,8 @@ def wrap(text: str, width: int, first: str = "", rest: str = "") -> list[str]:
 
 
 def shorten(text: str, limit: int) -> str:
-    """Truncate text to `limit` characters, ending it with an ellipsis if it was cut."""
-    return text if len(text) <= limit else text[: max(limit - 1, 0)] + "…"
+    """Truncate text to at most `limit` characters, ending it with an ellipsis if it was cut."""
+    return text if len(text) <= limit else text[: max(limit - 1, 0)].rstrip() + "…"
 
 
 def shorten_at_word(text: str, limit: int) -> str:

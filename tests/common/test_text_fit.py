@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width, wrap
+from pcmklog.common.text_fit import measure_width, pad_to_width, shorten, shorten_to_width, wrap
 from pcmklog.report.blocks.model import plain
 from pcmklog.report.text.lines import paint_line, style_text, wrap_line
 
@@ -50,3 +50,7 @@ def test_plain_text_is_wrapped_only_at_spaces():
         "  pcmk-1 in",
         "  /var/lib/pacemaker",
     ]
+
+
+def test_no_space_precedes_the_ellipsis():
+    assert [shorten("no such file", limit) for limit in (12, 10, 9)] == ["no such file", "no such f…", "no such…"]

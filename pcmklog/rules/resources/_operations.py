@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
+from pcmklog.common.text_fit import shorten
 from pcmklog.common.windows import EPISODE_GAP_S, PROBATION_S, SAME_MOMENT_S
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -24,7 +25,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, shorten_at_character, times
+from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, times
 
 READS = (
     "resource.ok",
@@ -296,7 +297,7 @@ def get_shared_advice(name: str) -> str:
 
 
 def _short(reason: str, most: int = LONGEST) -> str:
-    return shorten_at_character(reason.rstrip(".! "), most)
+    return shorten(reason.rstrip(".! "), most)
 
 
 def _is_same_episode(last: Failure, failure: Failure) -> bool:

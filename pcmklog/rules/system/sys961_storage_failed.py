@@ -28,6 +28,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.common.windows import KERNEL_REPEAT_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -38,7 +39,7 @@ from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.standing import Extent, measure_extent
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, shorten_at_character, times
+from pcmklog.words import clock, listing, times
 
 UNNAMED = "an unnamed node"
 LONGEST = 111
@@ -113,7 +114,7 @@ def _what(node: str, gravest: Event, when: str, alike: Sequence[Event], *, is_st
         disks = listing(dict.fromkeys(event.fields["device"].rstrip(",") for event in alike))
         count = f" ({times(len(alike))})" if len(alike) > 1 else ""
         return f"Storage of {node} failed {when}: I/O errors on {disks}{count}"
-    text = shorten_at_character(gravest.text.rstrip(".! "), LONGEST)
+    text = shorten(gravest.text.rstrip(".! "), LONGEST)
     if gravest.kind == PATH:
         return f"{node} {'lacked' if is_standing else 'lost'} a path to its storage {when}: {text}"
     return f"Storage of {node} failed {when}: {text}"

@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import shorten
 from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
@@ -27,7 +28,6 @@ from pcmklog.state.fencing import agents
 from pcmklog.state.host.boots.unit_names import CONTROLLED, name_event_unit
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store, once
-from pcmklog.words import shorten_at_character
 
 AGENT_RUN_S = 60.0  # how long before a failure the lines of its agent are searched
 AGENT_LAST_WORDS_S = 5.0  # a line that may belong to something else counts only if it is this close to the failure
@@ -205,7 +205,7 @@ def shorten_message(text: str) -> str:
     message = re.sub(r"^(?:ERROR|CRIT|error)\s*:\s*|^\S+ end task UPID:\S+ ", "", lines[0])
     if failed_processes := [line for line in lines[1:] if line.startswith(SAP_FAILURE_PREFIX)]:
         message += f": {failed_processes[0].removeprefix(SAP_FAILURE_PREFIX)}"
-    return shorten_at_character(message, MAX_REASON_CHARS)
+    return shorten(message, MAX_REASON_CHARS)
 
 
 def _choose_reason(lines: Sequence[Row]) -> str:
