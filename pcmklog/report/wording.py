@@ -120,6 +120,13 @@ def parse_epoch_ms(iso: str | None) -> int | None:
     return round((at - EPOCH) / timedelta(milliseconds=1)) if at else None
 
 
+def require_epoch_ms(iso: str) -> int:
+    """Convert a time that the report always has, such as the edge of a chart, to milliseconds since 1970 UTC."""
+    milliseconds = parse_epoch_ms(iso)
+    assert milliseconds is not None
+    return milliseconds
+
+
 def format_epoch_ms(ms: int) -> str:
     """Convert milliseconds since 1970 UTC to an ISO 8601 time."""
     return (EPOCH + timedelta(milliseconds=ms)).isoformat(timespec="milliseconds").replace("+00:00", "Z")

@@ -21,7 +21,7 @@ class Mending(NamedTuple):
 def read_mendings(store: Store) -> dict[int, Mending]:
     """Return the end of each fault that the log shows to be over, by the id of its event."""
     entries = _load_entries()
-    ends = ((fault, _find_end(store, fault)) for fault in (store.events(*entries) if store.has(*entries) else ()))
+    ends = ((fault, _find_end(store, fault)) for fault in store.events(*entries))
     return {fault.id: Mending(end.ts, end.id, entries[fault.kind]["text"]) for fault, end in ends if end is not None}
 
 

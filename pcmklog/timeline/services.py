@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
+from pcmklog.common.times import require_time
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
@@ -51,7 +52,8 @@ def _list_entries(store: Store) -> Iterator[Entry]:
     for outage in merged:
         proofs = _cite_beginning(outage, host_ends)
         is_ended_by_fencing = outage.sign == "fencing" or (outage.sign == "last line" and len(proofs) == 1)
-        if proofs and is_ended_by_fencing and (result := fencings.get((outage.source, outage.fenced or 0.0))):
+        result = None if outage.fenced is None else fencings.get((outage.source, outage.fenced))
+        if proofs and is_ended_by_fencing and result:
             proofs = tuple(dict.fromkeys((*proofs, result)))  # only the fencing shows that it ran no longer
         yield from _list_outage(store, outage, moves, proofs)
     yield from _list_first_starts(store, outages)
@@ -192,7 +194,7 @@ def _list_role_changes(store: Store, outages: Sequence[Outage]) -> Iterator[Entr
 def _list_failures(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:
     events = store.known({event for failure in failures for event in failure.events})
     for failure in failures:
-        ts = failure.ts or 0.0
+        ts = require_time(failure.ts)
         reasons = ("Timed Out", "timed out") if failure.timed_out else (failure.result, failure.reason)
         proofs, reason = cite_reason(failure.events, events, reasons)
         if "rsc" in events[proofs[-1]].fields:  # the line with the reason also shows the failure, unlike one of systemd

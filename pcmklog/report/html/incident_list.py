@@ -55,7 +55,7 @@ def _write_row(account: Account, scale: TimeScale) -> ListedIncident:
     texts = event, cause, format_text(downtime or plain(wording.UNKNOWN))
     if not began:
         return ListedIncident(account, wording.UNKNOWN, *texts, None, 0)
-    left, right = (scale.place(wording.parse_epoch_ms(at) or 0) for at in (began, account.row.get("ended") or began))
+    left, right = (scale.place(wording.require_epoch_ms(at)) for at in (began, account.row.get("ended") or began))
     if find_outcome(account) == "down":
         right = 100
     when = wording.format_short_time(account.writer.report, began)

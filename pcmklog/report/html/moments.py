@@ -41,9 +41,9 @@ def _list_views(report: Report) -> Iterator[Interval]:
 
 
 def _list_runs(report: Report) -> Iterator[Interval]:
-    first, last = (
-        wording.parse_epoch_ms(at) or 0 for at in facts.get_section(report, "bundle").get("span") or ("", "")
-    )
+    first, last = map(wording.parse_epoch_ms, facts.get_section(report, "bundle").get("span") or (None, None))
+    if first is None or last is None:  # without dated logs, the page has no time that could be selected
+        return
     for service in facts.get_rows(report, "services"):
         for run in facts.get_rows(service, "runs"):
             since, until = wording.parse_epoch_ms(run.get("since")), wording.parse_epoch_ms(run.get("until"))

@@ -52,7 +52,7 @@ def scale_report(report: Report) -> TimeScale:
 def place_periods(scale: TimeScale, lane: SpanLane) -> Iterator[Box]:
     """Yield the boxes of a lane, the most important last, so that they lie on top."""
     for one in sorted(lane["periods"], key=lambda one: get_args(PeriodKind).index(one["kind"])):
-        x, end = (scale.place(wording.parse_epoch_ms(at) or 0) for at in (one["since"], one["until"]))
+        x, end = (scale.place(wording.require_epoch_ms(at)) for at in (one["since"], one["until"]))
         when = (
             wording.format_short_range(one["since"], one["until"])
             if end > x

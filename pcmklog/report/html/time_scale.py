@@ -88,6 +88,8 @@ class TimeScale:
 
 
 def make_scale(since: str | None, until: str | None, moments: Iterable[str | None]) -> TimeScale:
-    """Return the scale for times in ISO 8601."""
+    """Return the scale for times in ISO 8601.  Without a range, it is an empty axis that has no ticks."""
+    if since is None or until is None:
+        return TimeScale(0, 0, ())
     times = filter(None, map(wording.parse_epoch_ms, moments))
-    return TimeScale(wording.parse_epoch_ms(since) or 0, wording.parse_epoch_ms(until) or 0, times)
+    return TimeScale(wording.require_epoch_ms(since), wording.require_epoch_ms(until), times)

@@ -23,7 +23,7 @@ class EntryTraces(NamedTuple):
     """What shows that a passage is about an entry: its log line, its time, or one of its phrases."""
 
     place: str
-    at_ms: int
+    at_ms: int | None
     clock: str
     phrases: Sequence[str]
 
@@ -41,7 +41,7 @@ def trace_entry(event: EventLine) -> EntryTraces:
     phrases = (" ".join(_split_words(text)[:MAX_WORDS]) for text in (_spell(event["text"]), *literals))
     return EntryTraces(
         place=facts.format_location(event["line"]) if event["line"] else "",
-        at_ms=wording.parse_epoch_ms(event["at"]) or 0,
+        at_ms=wording.parse_epoch_ms(event["at"]),
         clock=wording.format_timestamp(event["at"])[11:19],
         phrases=[*dict.fromkeys(filter(None, phrases))],
     )
@@ -60,7 +60,7 @@ def withdraw_chart_labels(incident: Incident) -> None:
     for lane in chart["lanes"]:
         for bar in _list_bars(lane["rows"]):
             place = facts.format_location(bar["line"]) if bar["line"] else ""
-            edges = [wording.parse_epoch_ms(at) or 0 for at in (bar["began"], bar["ended"])]
+            edges = [wording.require_epoch_ms(at) for at in (bar["began"], bar["ended"])]
             labels = [*map(_spell, bar["labels"])]
             if any(_is_shown_by_bar(one, lane["kind"], place, edges, labels) for one in edited):
                 bar["labels"] = []
@@ -68,7 +68,7 @@ def withdraw_chart_labels(incident: Incident) -> None:
 
 def _is_shown_by_bar(entry: EntryTraces, lane: str, place: str, edges_ms: Sequence[int], labels: Sequence[str]) -> bool:
     """Return whether the labels of a bar restate an entry.  The lane of a service has the impact, which stays."""
-    is_at_edge = any(abs(edge - entry.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
+    is_at_edge = entry.at_ms is not None and any(abs(edge - entry.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
     has_line = bool(place) and place == entry.place
     return (lane != "service" and has_line and is_at_edge) or any(map(entry.has_phrase_in, labels))
 

@@ -81,7 +81,7 @@ def _format_title(report: Report) -> str:
 def _group_findings(marks: Iterable[FindingMark], chart: Chart, *, has_all_nodes: bool) -> dict[str, list[FindingMark]]:
     """Return the findings in the chart by the keys of their rows.  Those without a node's lane share a row."""
     nodes = {lane["node"] for lane in chart["lanes"] if lane["node"]}
-    since, until = (wording.parse_epoch_ms(chart[edge]) or 0 for edge in ("began", "ended"))
+    since, until = (wording.require_epoch_ms(chart[edge]) for edge in ("began", "ended"))
     groups: dict[str, list[FindingMark]] = {}
     for mark in marks:
         own = [mark.node] if mark.node else mark.nodes

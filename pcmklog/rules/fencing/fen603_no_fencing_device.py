@@ -98,7 +98,8 @@ where c.node is not null
       and m.kind in ('node.state', 'node.status', 'node.peer_joined', 'plugin.member', 'join.updated', 'cpg.member')
   )
   and (exists (
-    select 1 from life p where p.node = c.node and p.role = 'controller' and coalesce(p.began, 0) < c.ts
+    select 1 from life p where p.node = c.node and p.role = 'controller'
+      and coalesce(p.began, '-infinity'::double) < c.ts
   ) or (c.kind <> 'fencing.not_matched' and not exists (select 1 from source s where s.node = c.node)))
   and not exists (
     select 1 from event x where x.kind = 'node.shutdown_scheduled' and x.fields->>'node' = c.node
@@ -127,7 +128,7 @@ where m.role = 'messaging' and m.ended is not null and m.how in ('killed', 'lost
   and (m.how <> 'stopped' or coalesce(m.stack, '') <> 'plugin-v0')
   and exists (
     select 1 from life c
-    where c.node = m.node and c.role = 'controller' and coalesce(c.began, 0) < m.ended
+    where c.node = m.node and c.role = 'controller' and coalesce(c.began, '-infinity'::double) < m.ended
       and (c.ended_event is null or c.ended_event >= coalesce((
         select m.ended_event from event r
         where r.node = m.node and r.kind = 'plugin.refused' and r.ts between m.stopping - 1 and m.ended

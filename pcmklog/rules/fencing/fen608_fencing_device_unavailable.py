@@ -32,6 +32,7 @@ from dataclasses import replace
 from itertools import pairwise, takewhile
 from typing import Literal, NamedTuple
 
+from pcmklog.common.times import are_near, is_before, measure_gap, unknown_first
 from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rule import rule
@@ -134,7 +135,7 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
                for a, b in busy):  # fmt: skip
             continue
         mine = groups.setdefault((trouble.node, trouble.part, trouble.name, _has_only_waited(store, trouble)), [])
-        if mine and (trouble.ts or 0.0) - (mine[-1][-1].ts or 0.0) < EPISODE:
+        if mine and measure_gap(mine[-1][-1].ts, trouble.ts) < EPISODE:
             mine[-1].append(trouble)
         else:
             mine.append([trouble])
@@ -159,8 +160,8 @@ def _has_only_waited(store: Store, error: DeviceError) -> bool:
     if error.part != "sbd-disk" or ". Trying" not in error.why:
         return False
     used = store.events("sbd.monitoring", node=error.node)
-    waits = ((one.ts or 0.0) - (error.ts or 0.0) for one in used if one.fields.get("device") == error.disk)
-    return any(0 <= seconds < SBD_WAIT_S for seconds in waits)
+    later = (use for use in used if use.fields.get("device") == error.disk and not is_before(use.ts, error.ts))
+    return any(measure_gap(error.ts, use.ts) < SBD_WAIT_S for use in later)
 
 
 def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) -> Finding:
@@ -168,8 +169,8 @@ def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) 
     first, last = group[0], group[-1]
     if first.ts is None or last.ts is None:
         return finding
-    events = store.events("unit.starting", "unit.started", "unit.failed", *FAILED_START, node=first.node)
-    later = (event for event in events if first.ts <= (event.ts or 0.0) <= last.ts + SBD_START_S)
+    events = store.dated_events("unit.starting", "unit.started", "unit.failed", *FAILED_START, node=first.node)
+    later = (event for event in events if first.ts <= event.ts <= last.ts + SBD_START_S)
     own = (event for event in later if event.id > first.event and any(name in event.text for name in SBD_UNIT))
     ends = [*takewhile(lambda event: event.kind not in ("unit.starting", "unit.started"), own)]
     if not any(event.kind in FAILED_START and "start" in event.text.lower() for event in ends):
@@ -178,7 +179,7 @@ def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) 
         finding,
         title=f"sbd did not start: {finding.title}",
         severity="error",
-        until=max(last.ts, ends[-1].ts or 0.0),
+        until=max(last.ts, ends[-1].ts),
         evidence=(*finding.evidence, *(event.id for event in ends)),
         explanation=NO_SBD,
         advice=_choose_advice(group, has_start_failed=True),
@@ -223,10 +224,10 @@ def _troubles(store: Store) -> Iterator[DeviceError]:
 def _with_devices(troubles: list[DeviceError]) -> Iterator[DeviceError]:
     """What an agent says in the seconds in which its device failed is said of the device."""
     devices = [trouble for trouble in troubles if trouble.part == "device"]
-    for trouble in sorted(troubles, key=lambda one: (one.ts or 0.0, one.event)):
+    for trouble in sorted(troubles, key=lambda one: (unknown_first(one.ts), one.event)):
         subject = trouble
         if trouble.part == "agent" and trouble.ts is not None:
-            near = (d for d in devices if d.node == trouble.node and abs((d.ts or 0.0) - trouble.ts) <= AT_ONCE)
+            near = (d for d in devices if d.node == trouble.node and are_near(d.ts, trouble.ts, AT_ONCE))
             subject = next(near, trouble)
         yield trouble._replace(part=subject.part, name=subject.name)
 
@@ -277,7 +278,7 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
     first, last = group[0], group[-1]
     at = first.ts
     needed = _was_needed(group, failed)
-    attempts = 1 + sum((later.ts or 0.0) - (one.ts or 0.0) > AT_ONCE for one, later in pairwise(group))
+    attempts = 1 + sum(measure_gap(one.ts, later.ts) > AT_ONCE for one, later in pairwise(group))
     count = f" ({times(attempts)})" if attempts > 1 else ""
     disk = next((one.disk for one in group if one.disk), None)
     why = _choose_reason(group)
@@ -322,7 +323,7 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
 def _choose_reason(group: list[DeviceError]) -> str:
     first = group[0]
     why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
-    at_once = (one.why for one in group if (one.ts or 0.0) - (first.ts or 0.0) <= AT_ONCE and SPECIFIC.search(one.why))
+    at_once = (one.why for one in group if measure_gap(first.ts, one.ts) <= AT_ONCE and SPECIFIC.search(one.why))
     return max(at_once, key=len, default=why)  # the system's own answer says more than that the agent failed
 
 

@@ -95,7 +95,8 @@ def _silent(store: Store, forks: list[Event]) -> set[int]:
 
 def _shown(store: Store, fork: Event, last: Row) -> bool:
     """Whether Corosync and the log went on, and the log tells of other children."""
-    ts = fork.ts or 0.0
+    if (ts := fork.ts) is None:
+        return False
     ended = _ended(store).between([fork.node or ""], ts, ts + PATIENCE)
     others = last.others is not None and last.others >= ts - 2
     return others and last.last - ts > PATIENCE and not any(row.id > fork.id for row in ended)

@@ -15,6 +15,7 @@ The recipients may not have been notified of failures, moves or fencing. Pacemak
 from collections import defaultdict
 from collections.abc import Iterator
 
+from pcmklog.common.times import measure_gap
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -34,7 +35,7 @@ def alert_failed(store: Store) -> Iterator[Finding]:
     groups: dict[tuple[str, str], list[Event]] = defaultdict(list)
     for result in results:
         own = execs.get((result.node, str(result.fields.get("pid", ""))))
-        event = own if own and abs((own.ts or 0.0) - (result.ts or 0.0)) <= SAME_PROCESS_S else result
+        event = own if own and measure_gap(own.ts, result.ts) <= SAME_PROCESS_S else result
         reason = event.fields.get("reason") or f"exit status {result.fields.get('rc')}"
         groups[event.fields.get("what", ""), reason].append(event)
     for (name, reason), events in groups.items():

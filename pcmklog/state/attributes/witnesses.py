@@ -87,7 +87,7 @@ def read_other_logs(store: Store) -> list[Assignment]:
 def read_agent_reports(store: Store) -> list[Assignment]:
     """Return the values that an agent logged before it tried to set them; a node that is cut off sets only its own."""
     found = []
-    for event in store.events("agent.copy_reported") if store.has("agent.copy_reported") else ():
+    for event in store.events("agent.copy_reported"):
         old, _, new = event.fields["change"].removesuffix(".").partition("->")
         found.append(
             Assignment(event.ts, f"{event.fields['rsc']}-data-status", event.fields["node"], new, event.id, old)
@@ -125,7 +125,7 @@ def _read_aborts(store: Store, nodes: Mapping[str, str]) -> Iterator[Assignment]
 
 
 def _read_tickets(store: Store) -> Iterator[Assignment]:
-    for event in store.events("ticket.granted", "ticket.lost") if store.has("ticket.granted", "ticket.lost") else ():
+    for event in store.events("ticket.granted", "ticket.lost"):
         value = GRANTED if event.kind == "ticket.granted" else REVOKED
         yield Assignment(event.ts, TICKET + event.fields.get("ticket", ""), CLUSTER, value, event.id)
 

@@ -108,7 +108,7 @@ def list_failures(store: Store) -> list[Failure]:
         for row in list_outages(store)
         if row.role == "promoted" and row.cause in ("failed", "node lost") and is_database(store, row.resource)
     ]
-    for event in store.events("hana.takeover_declined") if store.has("hana.takeover_declined") else ():
+    for event in store.events("hana.takeover_declined"):
         near = (n for n, one in enumerate(found) if measure_gap(one.at, event.ts) <= TAKEOVER_FAILURE_S)
         if (place := next(near, None)) is None:
             resource = (event.daemon or "").partition("(")[2].rstrip(")")
@@ -223,5 +223,5 @@ def find_restart_preference(store: Store, failure: Failure) -> tuple[int | Line,
         own = resource.parameters.get("PREFER_SITE_TAKEOVER")
         is_preferred = own is not None and own.value.lower() in TRUE
         return None if is_preferred else (Line(source.source, (own or resource).line), own.value if own else "")
-    said = store.events("hana.restart_preferred", node=failure.node) if store.has("hana.restart_preferred") else ()
+    said = store.events("hana.restart_preferred", node=failure.node)
     return next(((event.id, "false") for event in said if is_at_or_after(event.ts, failure.at)), None)

@@ -11,7 +11,7 @@ KINDS = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid", "
 IS_NOT_OF_OTHER_VERSION = """not exists (
   from event other, (values (0), (1)) as slack(seconds)
   where other.kind = 'totem.version_differs' and other.node is not distinct from event.node
-    and coalesce(floor(other.ts) + slack.seconds, 0) = coalesce(floor(event.ts), 0)
+    and floor(other.ts) + slack.seconds is not distinct from floor(event.ts)
 )"""
 """An SQL condition on the table `event`."""
 IS_UNENCRYPTED = """(

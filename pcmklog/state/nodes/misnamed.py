@@ -25,10 +25,10 @@ class MisnamedRun(NamedTuple):
 def list_misnamed_runs(store: Store) -> list[MisnamedRun]:
     """Return the runs under a wrong name, in order of time."""
     runs = []
-    startups = [event for event in store.events("corosync.started", "pacemakerd.started") if event.ts is not None]
+    startups = store.dated_events("corosync.started", "pacemakerd.started")
     by_kind = TimeIndex(event._replace(node=f"{event.kind} {event.node}") for event in startups)
     for event in startups:
-        if WRONG_NAME in event.fields and event.node and event.ts is not None:
+        if WRONG_NAME in event.fields and event.node:
             restarts = (by_kind.after(f"{kind} {event.node}", event.ts) for kind in {event.kind, "corosync.started"})
             until = min((restart.ts for restart in restarts if restart), default=inf)
             runs.append(MisnamedRun(event.node, event.fields[WRONG_NAME], event.ts, until, event.id))

@@ -255,7 +255,7 @@ class OptionHistory:
 
 @once
 def _date_last_reload(store: Store) -> float:
-    reloads = store.events(RELOAD) if store.has(RELOAD) else ()
+    reloads = store.events(RELOAD)
     return max((event.ts for event in reloads if event.ts), default=-inf)
 
 

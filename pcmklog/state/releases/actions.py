@@ -27,10 +27,10 @@ def find_package_change(store: Store, names: Collection[str], at: float) -> Acti
 
 def find_schema_upgrade(store: Store, at: float) -> tuple[Event, Activity | None] | None:
     """Return the last accepted request to upgrade the schema, with the command that made it if that was logged."""
-    requests = [one for one in store.events("cib.upgraded") if "node" in one.fields and one.ts and one.ts <= at]
-    if not requests or (requested := requests[-1].ts) is None:
+    requests = [one for one in store.dated_events("cib.upgraded") if "node" in one.fields and one.ts <= at]
+    if not requests:
         return None
-    origin = requests[-1].fields["node"]
+    origin, requested = requests[-1].fields["node"], requests[-1].ts
     return requests[-1], _find_command(store, UPGRADES_SCHEMA, origin, requested - COMMAND_EFFECT_S, requested + 1)
 
 

@@ -91,13 +91,16 @@ def _read_attributes(
     history = read_whole_history(store, names, times)
     others = tuple(f"{name}-" for name in index_databases(store) if not database.id.startswith(name))
     logged = {one.proof for one in read_history(store, names).changes}
-    end = find_coverage(store).find_end() or 0.0
+    end = find_coverage(store).find_end()
     reports = read_agent_reports(store)
     reported = {report.proof for report in reports}
     for change in (one for one in (*reports, *history.changes) if one.node and not one.name.startswith(others)):
         own = (one for one in entries if compile_pattern(one["attribute"]).fullmatch(change.name))
         if entry := next((one for one in own if compile_pattern(one.get("value", ".*")).fullmatch(change.value)), None):
-            at, quote = end if get_time(change) == inf else get_time(change), f"{change.name} {change.value}"
+            at = end if get_time(change) == inf else get_time(change)
+            if at is None:  # without dated logs, there is no run of the database to which the sign could apply
+                continue
+            quote = f"{change.name} {change.value}"
             sign = CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True)
             if change.proof in reported:
                 yield sign._replace(is_reported=True)

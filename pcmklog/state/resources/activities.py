@@ -134,7 +134,7 @@ def _list_fencings(store: Store) -> Iterator[Wait]:
             yield Wait("detection", row.ended, row.notified, row.target)
     yield from attempts
     track = Track(attempts)
-    for event in store.events("fencing.delayed") if store.has("fencing.delayed") else ():
+    for event in store.events("fencing.delayed"):
         if event.ts is not None and (ms := parse_duration_ms(event.fields.get("delay", ""))):
             for attempt in track.clip(event.ts, event.ts + ms / 1000):
                 if event.fields.get("target", attempt.subject) == attempt.subject:

@@ -248,9 +248,7 @@ def _find_failure(case: Case, away: Away) -> Finding | None:
     near: list[Finding] = []
     if away.failure:
         at = away.failure.at
-        near += (
-            one for one in own if (one.at or 0.0) - NODE_GONE_S <= at <= (one.until or one.at or 0.0) + NODE_GONE_S
-        )
+        near += (one for one in own if one.at - NODE_GONE_S <= at <= (one.until or one.at) + NODE_GONE_S)
     elif away.how == "not joined":
         faults = (one for one in own if one.severity != "warning" and not one.resources)
         near += (one for one in faults if -NODE_GONE_S <= one.at - away.since <= LEAD_UP_S)

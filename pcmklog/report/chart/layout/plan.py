@@ -44,6 +44,8 @@ NOTE_PADDING = 24  # pixels
 def plan_chart(writer: Writer, chart: Chart, events: Sequence[EventLine], colours: Mapping[str, int]) -> ChartPlan:
     """Return the plan of a chart with the marks of some events.  `colours` has the number of each node's colour."""
     numbered = [(number, event) for number, event in zip(number_events(events), events, strict=True) if number]
+    # A row from a user's notes may have an invalid time, which has no place on the axis.
+    numbered = [(number, event) for number, event in numbered if wording.parse_epoch_ms(event["at"]) is not None]
     nodes = {*colours, *filter(None, (part["node"] for part in (*chart["lanes"], *events)))}
     planner = _Planner(writer, _make_scale(chart, [event for _, event in numbered]), colours, NameShortener(nodes))
     lanes = [planner.place_lane(lane) for lane in chart["lanes"] if lane["rows"]]
@@ -69,7 +71,7 @@ def flatten_pieces(text: Text) -> Text:
 
 def read_time(iso: str) -> int:
     """Return a time of the report in milliseconds since 1970."""
-    return wording.parse_epoch_ms(iso) or 0
+    return wording.require_epoch_ms(iso)
 
 
 def _read_period(part: Chart | Bar | Band) -> Period:

@@ -188,7 +188,8 @@ def _find_moments(store: Store, incidents: Sequence[Incident], findings: Sequenc
     """Return the times of the incidents' findings in order; without any, the end of the logs."""
     times = {finding.id: finding.at for finding in findings}
     moments = {at for one in incidents for name in one.findings if (at := times.get(name)) is not None}
-    return np.array(sorted(moments) or [max((row.last_ts or 0.0 for row in store.sources), default=0.0)])
+    ends = sorted(row.last_ts for row in store.sources if row.last_ts is not None)
+    return np.array(sorted(moments) or ends[-1:])
 
 
 def _choose_ranges(store: Store, moments: np.ndarray) -> list[list[float]]:
