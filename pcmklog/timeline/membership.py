@@ -25,7 +25,7 @@ from pcmklog.timeline.quorum import list_quorum_entries
 from pcmklog.timeline.quorum_device import list_device_entries
 from pcmklog.timeline.ring import list_ring_entries
 
-SAME_REFUSAL_S = 10.0  # in which the DC and the refused node log one refusal
+SAME_REFUSAL_S = 10.0  # a refusal that is repeated sooner gets no entry of its own
 REELECTION_S = 5.0  # in which a DC that stays announces itself again
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 
+from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -16,9 +17,8 @@ from pcmklog.timeline.daemons import list_daemon_entries
 from pcmklog.timeline.entry import Details, Entry, Proof
 from pcmklog.timeline.quotes import cite_reason
 
-SLACK_S = 1.0  # for timestamps of whole seconds
 BOOT_TO_START_S = 300.0
-SAME_FAILURE_S = 10.0
+SAME_SOFTWARE_FAILURE_S = 10.0  # within which the messages of the daemons and of systemd report one failure
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
 PLUGIN = "Pacemaker's plugin"
 PLUGIN_LINES = {"plugin.stopping": ("software-stopping", PACEMAKER), "plugin.refused": ("stop-refused", COROSYNC)}
@@ -67,8 +67,8 @@ def _list_failed_starts(store: Store, runs: Sequence[DaemonRunRow]) -> list[Entr
 
 
 def _is_same_attempt(first: float, later: float, last_start: Row | None) -> bool:
-    is_restarted = last_start is not None and last_start.ts > first + SLACK_S
-    return later - first <= SAME_FAILURE_S and not is_restarted
+    is_restarted = last_start is not None and last_start.ts > first + ROUNDING_S
+    return later - first <= SAME_SOFTWARE_FAILURE_S and not is_restarted
 
 
 def _list_reported_failures(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[Entry]:
@@ -80,7 +80,9 @@ def _list_reported_failures(store: Store, runs: Sequence[DaemonRunRow]) -> Itera
         if failure.kind is FailureKind.FORK_FAILED:  # the parent's own report has an entry
             continue
         # systemd marks a unit as failed after its process has ended, which has an entry of its own.
-        has_ended = ends.has(f"{failure.node} {failure.name}", failure.at - SAME_FAILURE_S, failure.at + SLACK_S)
+        has_ended = ends.has(
+            f"{failure.node} {failure.name}", failure.at - SAME_SOFTWARE_FAILURE_S, failure.at + ROUNDING_S
+        )
         if failure.kind is FailureKind.UNIT_ENDED_EARLY and has_ended:
             continue
         kind = "start-stalled" if failure.kind in STALLS else "start-failed"
@@ -131,10 +133,10 @@ def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) 
             yield Entry(began, "start-attempted", run.node, (event,), Details(program=run.daemon))
             continue
         name, is_routine = _name_software(run), False
-        boot = boots.last(run.node, began + SLACK_S)
+        boot = boots.last(run.node, began + ROUNDING_S)
         if boot and began - boot.ts <= BOOT_TO_START_S and (name, boot.id) not in started_at_boot:
             started_at_boot.add((name, boot.id))
-            has_failed = failed.has(run.node, began, min(run.ended or inf, began + BOOT_TO_START_S) + SLACK_S)
+            has_failed = failed.has(run.node, began, min(run.ended or inf, began + BOOT_TO_START_S) + ROUNDING_S)
             is_routine = not has_failed and not follows_command(store, [run.node], began, "starts_cluster")
         yield Entry(began, "software-started", run.node, (event,), Details(program=name), is_routine)
 
@@ -149,7 +151,7 @@ def _select_starts(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[tuple
         parents.add(run.parent if run.role == CONTROLLER else None)
         if run.began is None or run.began_event is None or run.how == "refused" or is_respawn:
             continue
-        if run.role == CONTROLLER and respawns.has(run.node, run.began - SLACK_S, run.began + SLACK_S):
+        if run.role == CONTROLLER and respawns.has(run.node, run.began - ROUNDING_S, run.began + ROUNDING_S):
             continue  # the logs begin after the start of its parent
         is_only_error = run.began_event == run.ended_event or run.began_event in retries
         if not is_only_error:
@@ -171,7 +173,7 @@ def _list_stops(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) -
             continue
         manager = starts.last(run.node, stop.ts)
         before = stops.get(manager.id) if manager else None
-        if before is not None and before.ts < stop.ts + SLACK_S:
+        if before is not None and before.ts < stop.ts + ROUNDING_S:
             stop = stop._replace(ts=max(stop.ts, nextafter(before.ts, inf)), is_routine=True)
         yield stop
 
@@ -193,7 +195,7 @@ def _make_pacemaker_stop(store: Store, run: DaemonRunRow) -> Entry | None:
     last_end = map_last_child_ends(store)[run.parent]
     if last_end == inf:
         return None
-    reports = _index_plugin_stops(store).between([run.node], last_end, last_end + SAME_FAILURE_S)
+    reports = _index_plugin_stops(store).between([run.node], last_end, last_end + SAME_SOFTWARE_FAILURE_S)
     return stop._replace(ts=reports[-1].ts, proofs=(reports[-1].id,)) if reports else stop
 
 
@@ -204,7 +206,7 @@ def _index_plugin_stops(store: Store) -> TimeIndex:
 
 def _has_given_up(node: str, ended: float, failed: TimeIndex) -> bool:
     """Return whether the entry of a failed start shows the end of Corosync, which then still "exits normally"."""
-    recent = (row.entry for row in failed.between([node], ended - SAME_FAILURE_S, ended))
+    recent = (row.entry for row in failed.between([node], ended - SAME_SOFTWARE_FAILURE_S, ended))
     return any(entry.kind == "start-failed" and entry.details.program == COROSYNC for entry in recent)
 
 

@@ -40,7 +40,7 @@ from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.commands import PACKAGE_TOOL, PACKAGE_TOOL_S
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.selection import FoldedEntry, fold_repeats
-from pcmklog.timeline.software import SAME_FAILURE_S
+from pcmklog.timeline.software import SAME_SOFTWARE_FAILURE_S
 
 CLAIM_TO_ENTRY_S = 60.0  # by which a claim and an entry that cite the same line can be dated apart
 MAX_GAP_ENTRIES = 12  # a short gap with so few entries is shown
@@ -226,7 +226,11 @@ def _find_failed_starts(timeline: Sequence[Entry], places: range) -> Iterator[in
             starts[software] = place
             continue
         start = starts.pop(software, None)
-        if start is not None and entry.kind == "start-failed" and entry.ts - timeline[start].ts <= SAME_FAILURE_S:
+        if (
+            start is not None
+            and entry.kind == "start-failed"
+            and entry.ts - timeline[start].ts <= SAME_SOFTWARE_FAILURE_S
+        ):
             yield start
 
 

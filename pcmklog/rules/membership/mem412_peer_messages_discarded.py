@@ -24,7 +24,8 @@ from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-MANY, LONG = 3, 20.0  # messages and seconds from which on it is no passing moment
+MANY = 3  # messages and seconds from which on it is no passing moment
+LASTING_DISCARD_S = 20.0  # from which discarded messages are not just a passing state
 
 
 UNREADABLE = ("Invalid message", "Nodeid mismatch", "CPG message")
@@ -40,7 +41,7 @@ def peer_messages_discarded(store: Store) -> Iterator[Finding]:
             groups.setdefault((event.node, sender), []).append(event)
     for (receiver, sender), events in groups.items():
         first, last = events[0].ts, events[-1].ts
-        if len(events) < MANY or last - first < LONG:
+        if len(events) < MANY or last - first < LASTING_DISCARD_S:
             continue
         reason = events[0].fields.get("reason", "")
         yield Finding(

@@ -23,6 +23,7 @@ The services stay down: Pacemaker runs, but without quorum it starts no resource
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.common.windows import QUORUM_WAIT_S
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce, sort_rows
 from pcmklog.database.stamps import load_event_times
@@ -34,7 +35,6 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
-LEAST = 20.0  # seconds without quorum from which on a start is no longer merely young
 ANY_TIME = ("quorum.lost", "pve.no_quorum")  # in a log that begins later these show a loss, no start
 GIVEN = Query(
     requires="quorum.waiting_for_all",
@@ -117,7 +117,7 @@ def quorum_never_attained(store: Store) -> Iterator[Finding]:
     yield from _given(store)
     for (node, _), runs in waiting.items():
         longest = max(run.ended - run.began for run, _ in runs)
-        if longest >= LEAST:
+        if longest >= QUORUM_WAIT_S:
             yield _finding(node, runs, longest)
 
 
@@ -126,7 +126,7 @@ def _unheard(store: Store) -> Iterator[Finding]:
     if store.has("quorum.gained", "quorum.retained"):
         return
     for row in store.rows(CONNECTED):
-        if find_coverage(store).covers(row.ts, LEAST, row.node):
+        if find_coverage(store).covers(row.ts, QUORUM_WAIT_S, row.node):
             yield Finding(
                 row.node,
                 f"{row.node} had no quorum when Pacemaker was started at {clock(row.ts)}, "
@@ -152,7 +152,7 @@ def _console(store: Store) -> Iterator[Finding]:
 
 def _given(store: Store) -> Iterator[Finding]:
     """Quorum that came at the end of a wait for all members though none of them had come."""
-    for row in store.rows(GIVEN, LEAST):
+    for row in store.rows(GIVEN, QUORUM_WAIT_S):
         yield Finding(
             row.node,
             f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes, after waiting "
