@@ -15,32 +15,6 @@ from pcmklog.words import format_iso
 Prove = Callable[[Iterable[int | Line | None], int], list[Section]]
 MOST_STATES = 2000  # spells; the report says how many more there were
 MOST_PROOFS = 6  # lines of one request, move or answer
-MARKED_KINDS = (
-    "corosync.started",
-    "corosync.exited",
-    "pacemakerd.started",
-    "pacemakerd.stopping",
-    "pacemakerd.stopped",
-    "child.forked",
-    "child.exited",
-    "child.signalled",
-    "child.respawned",
-    "child.exec_failed",
-    "child.fork_failed",
-    "controller.state",
-    "totem.token_lost",
-    "totem.membership_formed",
-    "quorum.gained",
-    "quorum.lost",
-    "plugin.refused",
-    "plugin.mcp_mode",
-    "system.booted",
-    "pacemaker.messaging_lost",
-    "fencing.succeeded",
-    "fencing.failed",
-    "fencing.wanted",
-)
-"""Kinds of events that stand on the timeline."""
 
 
 def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:

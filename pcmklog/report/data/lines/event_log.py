@@ -13,7 +13,6 @@ import numpy as np
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import identify_application
 from pcmklog.report.data.lines.blocks import measure_distances
-from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Row, Store
 
 MOST_BYTES = 1_100_000  # of the texts, and of the columns as they are written
@@ -23,8 +22,33 @@ REPEATED_LINE_S = 30.0  # from one line to the next equal line that is still a r
 LONGEST = 400  # letters of a text; file and line lead to the rest
 LEVELS = ("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace")
 WHOLE = "select count(*) as n, count(*) - count(ts) as undated from event"
-# What stands on the timeline counts no less than a notice.
-RANK = f"least(coalesce(list_position({[*LEVELS]}, level), 7), if(kind in {MARKED_KINDS}, 6, 9))"
+KEY_KINDS = (
+    "corosync.started",
+    "corosync.exited",
+    "pacemakerd.started",
+    "pacemakerd.stopping",
+    "pacemakerd.stopped",
+    "child.forked",
+    "child.exited",
+    "child.signalled",
+    "child.respawned",
+    "child.exec_failed",
+    "child.fork_failed",
+    "controller.state",
+    "totem.token_lost",
+    "totem.membership_formed",
+    "quorum.gained",
+    "quorum.lost",
+    "plugin.refused",
+    "plugin.mcp_mode",
+    "system.booted",
+    "pacemaker.messaging_lost",
+    "fencing.succeeded",
+    "fencing.failed",
+    "fencing.wanted",
+)
+"""Events that rank at least as high as a notice, whatever their level."""
+RANK = f"least(coalesce(list_position({[*LEVELS]}, level), 7), if(kind in {KEY_KINDS}, 6, 9))"
 # More than a page can hold, few enough to be compared with each other.
 SOME = f"""
 create or replace temp table browsed as
