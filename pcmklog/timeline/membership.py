@@ -4,13 +4,12 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import LOSS_DETECTION_S, SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
-from pcmklog.state.nodes.departures import TRAIL_S
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.returns import name_member
 from pcmklog.state.nodes.run_index import find_last_run, group_runs
@@ -56,7 +55,10 @@ def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
     else:
         last_sign = max(absence.left, absence.fenced or -inf)
         line = find_member_line(
-            lines, absence.node, absence.left - SAME_MOMENT_S, min(last_sign + TRAIL_S, absence.rejoined or inf)
+            lines,
+            absence.node,
+            absence.left - SAME_MOMENT_S,
+            min(last_sign + LOSS_DETECTION_S, absence.rejoined or inf),
         )
     if line is None and not departures:
         return

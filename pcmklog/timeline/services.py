@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
 from pcmklog.common.times import require_time
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.ingest.files.excerpts import is_paste, is_short_copy
@@ -31,7 +31,6 @@ from pcmklog.timeline.service_support import support_beginning, support_end, sup
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
-FAILURE_TO_BAN_S = 60.0  # a later line only repeats that a resource is barred
 VERBS = {"migrate_to": "migrate", "migrate_from": "migrate"} | {
     task: task for task in ("start", "stop", "promote", "demote", "reload")
 }
@@ -223,7 +222,7 @@ def _list_limits(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:
         failure = failed.last(f"{resource} {node}", event.ts + 1) if node else anywhere.last(resource, event.ts + 1)
         if (key := (kind, resource, node, failure.ts if failure else None)) not in reported:
             reported.add(key)
-            is_reminder = kind == "resource-barred" and (failure is None or event.ts - failure.ts > FAILURE_TO_BAN_S)
+            is_reminder = kind == "resource-barred" and (failure is None or event.ts - failure.ts > SLOW_REACTION_S)
             kind = "resource-still-barred" if is_reminder else kind
             yield Entry(event.ts, kind, node, (event.id,), Details(resource=resource))
 

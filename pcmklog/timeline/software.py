@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 
-from pcmklog.common.windows import ROUNDING_S
+from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -17,7 +17,6 @@ from pcmklog.timeline.daemons import list_daemon_entries
 from pcmklog.timeline.entry import Details, Entry, Proof
 from pcmklog.timeline.quotes import cite_reason
 
-BOOT_TO_START_S = 300.0
 SAME_SOFTWARE_FAILURE_S = 10.0  # within which the messages of the daemons and of systemd report one failure
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
 PLUGIN = "Pacemaker's plugin"
@@ -134,9 +133,9 @@ def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) 
             continue
         name, is_routine = _name_software(run), False
         boot = boots.last(run.node, began + ROUNDING_S)
-        if boot and began - boot.ts <= BOOT_TO_START_S and (name, boot.id) not in started_at_boot:
+        if boot and began - boot.ts <= BOOT_TO_CLUSTER_S and (name, boot.id) not in started_at_boot:
             started_at_boot.add((name, boot.id))
-            has_failed = failed.has(run.node, began, min(run.ended or inf, began + BOOT_TO_START_S) + ROUNDING_S)
+            has_failed = failed.has(run.node, began, min(run.ended or inf, began + BOOT_TO_CLUSTER_S) + ROUNDING_S)
             is_routine = not has_failed and not follows_command(store, [run.node], began, "starts_cluster")
         yield Entry(began, "software-started", run.node, (event,), Details(program=name), is_routine)
 

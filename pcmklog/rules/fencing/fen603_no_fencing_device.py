@@ -26,7 +26,7 @@ from itertools import compress
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import LOSS_TO_PLAN_S
+from pcmklog.common.windows import LOSS_TO_PLAN_S, SAME_MOMENT_S
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
@@ -44,7 +44,6 @@ from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing
 
 MOST = 6  # needs whose events are shown
-TOGETHER_S = 2.0  # within which the title gives several nodes one time
 DISABLED = "fencing is disabled"
 RISK = "Pacemaker may start resources elsewhere while they still run on the lost node."
 # When a device is first known to exist; settings and undated lines count for all times.
@@ -199,7 +198,7 @@ def _build_finding(store: Store, needs: Sequence[FencingNeed]) -> Finding:
     first, last = needs[0], needs[-1]
     why, without = _without_fencing(store, first.ts)
     distinct = _distinct(needs)
-    together = [need for need in distinct if need.why == first.why and need.ts - first.ts <= TOGETHER_S]
+    together = [need for need in distinct if need.why == first.why and need.ts - first.ts <= SAME_MOMENT_S]
     who = listing(need.node for need in together)
     more = "; ".join(f"{need.node} {need.why} at {clock(need.ts)}" for need in distinct if need not in together)
     lead = f"{who} {first.why} at {clock(first.ts)} and could not be fenced"

@@ -33,7 +33,7 @@ from itertools import pairwise, takewhile
 from typing import Literal, NamedTuple
 
 from pcmklog.common.times import are_near, is_before, measure_gap, unknown_first
-from pcmklog.common.windows import EPISODE_GAP_S
+from pcmklog.common.windows import EPISODE_GAP_S, OUTPUT_DELAY_S
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.checks.fence_devices import read_devices
@@ -52,8 +52,8 @@ from pcmklog.state.standing import measure_extent
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-EPISODE = 3600.0  # seconds without a further complaint after which a new one is a new finding
-NEEDED = 3600.0  # seconds in which a fencing that failed shows that the device was needed
+DEVICE_COMPLAINT_GAP_S = 3600.0  # without a further complaint, after which a complaint is a new finding
+DEVICE_NEEDED_S = 3600.0  # in which a failed fencing operation shows that the device was needed
 NEEDED_THEN = (
     "Fencing failed while this device could not be used; services of the node to be fenced stay down until it succeeds."
 )
@@ -63,7 +63,7 @@ WAITED = "The disk came late, but within the time that sbd waits for it."
 SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
 FAILED_START = ("unit.start_failed", "unit.timed_out")
 SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
-SBD_WAIT_S = 120.0
+SBD_DISK_WAIT_S = 120.0  # for which sbd waits for its disk by default
 UNUSED_SBD = "The cluster fences with other devices, and is not set to use sbd. Its fencing is not affected."
 OTHERS = Query(
     requires="fencing.* | sbd.* | drbd.fencing_failed | pve.watchdog_missing | ha.watchdog_failed",
@@ -86,7 +86,6 @@ where kind in ('fencing.device_doubted', 'fencing.device_rejected', 'fencing.age
 order by ts nulls first, id
 """,
 )
-AT_ONCE = 2.0  # seconds between the words of an agent and the failure of its device
 Part = Literal["agent", "device", "unnamed-device", "sbd-disk", "sbd-watchdog", "proxmox-watchdog", "drbd-handler"]
 PARTS: dict[Part, str] = {
     "agent": "the fence agent {name}",
@@ -135,7 +134,7 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
                for a, b in busy):  # fmt: skip
             continue
         mine = groups.setdefault((trouble.node, trouble.part, trouble.name, _has_only_waited(store, trouble)), [])
-        if mine and measure_gap(mine[-1][-1].ts, trouble.ts) < EPISODE:
+        if mine and measure_gap(mine[-1][-1].ts, trouble.ts) < DEVICE_COMPLAINT_GAP_S:
             mine[-1].append(trouble)
         else:
             mine.append([trouble])
@@ -161,7 +160,7 @@ def _has_only_waited(store: Store, error: DeviceError) -> bool:
         return False
     used = store.events("sbd.monitoring", node=error.node)
     later = (use for use in used if use.fields.get("device") == error.disk and not is_before(use.ts, error.ts))
-    return any(measure_gap(error.ts, use.ts) < SBD_WAIT_S for use in later)
+    return any(measure_gap(error.ts, use.ts) < SBD_DISK_WAIT_S for use in later)
 
 
 def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) -> Finding:
@@ -227,7 +226,7 @@ def _with_devices(troubles: list[DeviceError]) -> Iterator[DeviceError]:
     for trouble in sorted(troubles, key=lambda one: (unknown_first(one.ts), one.event)):
         subject = trouble
         if trouble.part == "agent" and trouble.ts is not None:
-            near = (d for d in devices if d.node == trouble.node and are_near(d.ts, trouble.ts, AT_ONCE))
+            near = (d for d in devices if d.node == trouble.node and are_near(d.ts, trouble.ts, OUTPUT_DELAY_S))
             subject = next(near, trouble)
         yield trouble._replace(part=subject.part, name=subject.name)
 
@@ -254,7 +253,7 @@ def _is_sbd_unused(store: Store, node: str) -> bool:
 def _was_needed(group: list[DeviceError], failed: list[float]) -> bool:
     """Return whether a fencing failed during these errors or soon after."""
     at = group[0].ts
-    return at is not None and any(at - 60 <= ts <= (group[-1].ts or at) + NEEDED for ts in failed)
+    return at is not None and any(at - 60 <= ts <= (group[-1].ts or at) + DEVICE_NEEDED_S for ts in failed)
 
 
 def _quote_output(group: list[DeviceError]) -> Finding:
@@ -278,7 +277,7 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
     first, last = group[0], group[-1]
     at = first.ts
     needed = _was_needed(group, failed)
-    attempts = 1 + sum(measure_gap(one.ts, later.ts) > AT_ONCE for one, later in pairwise(group))
+    attempts = 1 + sum(measure_gap(one.ts, later.ts) > OUTPUT_DELAY_S for one, later in pairwise(group))
     count = f" ({times(attempts)})" if attempts > 1 else ""
     disk = next((one.disk for one in group if one.disk), None)
     why = _choose_reason(group)
@@ -323,7 +322,7 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
 def _choose_reason(group: list[DeviceError]) -> str:
     first = group[0]
     why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
-    at_once = (one.why for one in group if measure_gap(first.ts, one.ts) <= AT_ONCE and SPECIFIC.search(one.why))
+    at_once = (one.why for one in group if measure_gap(first.ts, one.ts) <= OUTPUT_DELAY_S and SPECIFIC.search(one.why))
     return max(at_once, key=len, default=why)  # the system's own answer says more than that the agent failed
 
 

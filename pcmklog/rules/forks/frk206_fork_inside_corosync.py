@@ -25,7 +25,7 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
-PATIENCE = 20.0  # seconds in which a child that lives has logged or connected; a healthy one needs one or two
+CHILD_SILENCE_S = 20.0  # in which a live child has logged or connected; a healthy child needs two seconds
 # The forks whose children gave a sign of life, or an end.
 ALIVE = """
 with forked as (
@@ -88,7 +88,7 @@ def _silent(store: Store, forks: list[Event]) -> set[int]:
     if not forks:
         return set()
     asked = [(f.id, f.node, f.ts, f.fields.get("pid"), f.fields.get("child")) for f in forks]
-    alive = {row.id for row in store.rows(ALIVE, *map(list, zip(*asked, strict=True)), 3 * PATIENCE)}
+    alive = {row.id for row in store.rows(ALIVE, *map(list, zip(*asked, strict=True)), 3 * CHILD_SILENCE_S)}
     last = {row.node: row for row in store.rows(LAST)}
     return {fork.id for fork in forks if fork.id not in alive and _shown(store, fork, last[fork.node])}
 
@@ -97,6 +97,6 @@ def _shown(store: Store, fork: Event, last: Row) -> bool:
     """Whether Corosync and the log went on, and the log tells of other children."""
     if (ts := fork.ts) is None:
         return False
-    ended = _ended(store).between([fork.node or ""], ts, ts + PATIENCE)
+    ended = _ended(store).between([fork.node or ""], ts, ts + CHILD_SILENCE_S)
     others = last.others is not None and last.others >= ts - 2
-    return others and last.last - ts > PATIENCE and not any(row.id > fork.id for row in ended)
+    return others and last.last - ts > CHILD_SILENCE_S and not any(row.id > fork.id for row in ended)

@@ -16,6 +16,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog.common.times import measure_gap
+from pcmklog.common.windows import SAME_RESULT_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -23,7 +24,6 @@ from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, natural, times
 
-SAME_PROCESS_S = 5.0
 VARIANTS = {"No such file": "missing", "Exec format error": "missing", "Permission denied": "not-executable"}
 
 
@@ -35,7 +35,7 @@ def alert_failed(store: Store) -> Iterator[Finding]:
     groups: dict[tuple[str, str], list[Event]] = defaultdict(list)
     for result in results:
         own = execs.get((result.node, str(result.fields.get("pid", ""))))
-        event = own if own and measure_gap(own.ts, result.ts) <= SAME_PROCESS_S else result
+        event = own if own and measure_gap(own.ts, result.ts) <= SAME_RESULT_S else result
         reason = event.fields.get("reason") or f"exit status {result.fields.get('rc')}"
         groups[event.fields.get("what", ""), reason].append(event)
     for (name, reason), events in groups.items():

@@ -10,6 +10,7 @@ from math import inf
 from typing import Any, NamedTuple
 
 from pcmklog.common.windows import (
+    LOSS_DETECTION_S,
     LOSS_TO_FENCING_S,
     MEMBER_LIST_DELAY_S,
     MEMBERSHIP_LINES_S,
@@ -26,7 +27,6 @@ from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_interval
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
-TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
 STALLED_SHUTDOWN_S = 300.0  # from the start of a shutdown to the request to fence the node for it
 LATE_STOP_S = 60.0  # after its fencing, in which a node that lives on stops by itself
 
@@ -158,7 +158,7 @@ def _stayed_silent(store: Store, departure: Departure) -> bool:
     views = group_intervals(store, "members").get(departure.observer, ())
     later = [view.value for view in views if view.since > departure.ts + SAME_LOSS_S and view.value not in NO_VALUE]
     is_missed = bool(later) and not any(departure.node in members.split(", ") for members in later)
-    return is_missed and SAME_LOSS_S <= departure.ts - coalesce(last, inf) <= TRAIL_S
+    return is_missed and SAME_LOSS_S <= departure.ts - coalesce(last, inf) <= LOSS_DETECTION_S
 
 
 def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Departure]:
@@ -175,10 +175,12 @@ def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Dep
         while shutdowns and shutdowns[-1][1] <= row.ts:
             node, since, end = shutdowns.pop()
             began[node] = since
-            until[node] = max(until[node], end + TRAIL_S)
+            until[node] = max(until[node], end + LOSS_DETECTION_S)
         last, earlier[row.observer, row.node] = earlier.get((row.observer, row.node)), row
         is_back = last is not None and last.back is not None and last.ts >= began.get(row.node, inf)
-        restart = read_returns(store)[row.node].find_last(["corosync"], until[row.node] - TRAIL_S, row.ts - SAME_LOSS_S)
+        restart = read_returns(store)[row.node].find_last(
+            ["corosync"], until[row.node] - LOSS_DETECTION_S, row.ts - SAME_LOSS_S
+        )
         is_back = is_back or restart is not None
         is_lost = is_back and silent.has(row.observer, row.ts - MEMBER_LIST_DELAY_S, row.ts + MEMBER_LIST_DELAY_S)
         yield row._replace(is_planned=row.ts <= until[row.node] and not is_lost)
