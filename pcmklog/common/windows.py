@@ -262,9 +262,6 @@ SAME_ATTEMPT_S = 2.0
 SAME_INCIDENT_S = 30.0
 """Faults of the same nodes that are at most this far apart belong to one incident."""
 
-LINK_EPISODE_S = 15.0
-"""Losses of the token or of links that follow each other within this time result from one fault of the network."""
-
 BURST_GAP_S = 60.0
 """A longer pause ends a burst, in which one fault is logged again and again."""
 

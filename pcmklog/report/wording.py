@@ -13,7 +13,6 @@ from pcmklog.common.windows import DAY_S, HOUR_S, MINUTE_S
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
-MINUTE = MINUTE_S  # for report/chart/layout/tooltips.py
 PLAN_COMES_FIRST = "Take the steps of the incident first, which are above. The advice of a single finding knows less."
 BEFORE_CHANGES = "Before you change anything"
 UNKNOWN = "–"  # noqa: RUF001 - the dash of tables, meant

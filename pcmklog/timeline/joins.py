@@ -4,9 +4,10 @@ from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 from typing import NamedTuple
 
-from pcmklog.common.windows import JOIN_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
+from pcmklog.state.config.cluster_windows import find_join_s
 from pcmklog.state.nodes.presence import was_greeted
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.resources.witnesses import read_witnesses
@@ -55,7 +56,7 @@ def _has_pacemaker_joined(store: Store, signs: _Signs, node: str, joined: float)
     """Return whether Pacemaker followed when the Corosync of a node `joined` the membership."""
     next_change = signs.changes.first(node, nextafter(joined, inf))
     until = next_change.ts if next_change else inf
-    soon, late = min(until, joined + JOIN_S), joined + LATE_START_S
+    soon, late = min(until, joined + find_join_s(store)), joined + LATE_START_S
     if signs.starts.has(node, late, soon) and not _has_pacemaker_run(store, node, joined, late):
         return False
     failure = signs.failures.first(node, joined, until)

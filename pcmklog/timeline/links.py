@@ -7,7 +7,6 @@ from operator import attrgetter
 
 from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import (
-    LOSS_DETECTION_S,
     MEMBERSHIP_LINES_S,
     ROUNDING_S,
     SAME_LOSS_S,
@@ -18,6 +17,7 @@ from pcmklog.common.windows import (
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import DatedEvent
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.links import LinkChange, list_link_changes, name_other_end
 from pcmklog.state.membership.member_losses import PlannedStops, is_completed_shutdown
@@ -198,10 +198,10 @@ def _is_off(store: Store, node: str, ts: float) -> bool:
     stops = read_planned_stops(store)
     # If the bundle lacks the node's own logs, only its return to the membership shows that it was started again.
     start = _index_starts(store).last(node, ts - SAME_MOMENT_S)
-    if stops.was_stopping(node, ts, before=min(LOSS_DETECTION_S, ts - start.ts if start else inf)):
+    if stops.was_stopping(node, ts, before=min(find_loss_detection_s(store), ts - start.ts if start else inf)):
         return True
     end = _index_ends(store).last(node, ts + SAME_MOMENT_S)
-    if end is None or ts - end.ts > LOSS_DETECTION_S:
+    if end is None or ts - end.ts > find_loss_detection_s(store):
         return False
     return not _index_starts(store).has(node, end.ts, ts - SAME_MOMENT_S)
 

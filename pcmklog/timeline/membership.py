@@ -4,9 +4,10 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.common.windows import LOSS_DETECTION_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
@@ -58,7 +59,7 @@ def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
             lines,
             absence.node,
             absence.left - SAME_MOMENT_S,
-            min(last_sign + LOSS_DETECTION_S, absence.rejoined or inf),
+            min(last_sign + find_loss_detection_s(store), absence.rejoined or inf),
         )
     if line is None and not departures:
         return

@@ -2,9 +2,10 @@
 
 from math import inf
 
-from pcmklog.common.windows import FENCING_RESULT_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.state.config.cluster_windows import find_fencing_result_s
 from pcmklog.state.fencing.races import find_crossing_request
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -27,7 +28,7 @@ def list_sudden_ends(store: Store) -> list[Entry]:
         if onset is None or find_host_shutdown(store, loss.node, onset.ts):
             continue
         if onset.sign in ("last line", "fencing"):
-            entry = None if _is_ended_by_fencing(loss.node, onset, fencings) else _make_end(store, loss, onset)
+            entry = None if _is_ended_by_fencing(store, loss.node, onset, fencings) else _make_end(store, loss, onset)
         else:
             entry = _make_silence(store, loss, onset, boots, fencings)
         if entry is not None and entry.proofs:
@@ -54,11 +55,11 @@ def _add_crossing_request(store: Store, entry: Entry) -> Entry:
     return entry._replace(proofs=(*entry.proofs, request.wanted_event), details=Details(peer=request.origin))
 
 
-def _is_ended_by_fencing(node: str, onset: Onset, fencings: TimeIndex) -> bool:
+def _is_ended_by_fencing(store: Store, node: str, onset: Onset, fencings: TimeIndex) -> bool:
     """Return whether a logged fencing operation explains an end.  After a fencing race, one result may be missing."""
     earliest = coalesce(onset.earliest, onset.ts)
     if onset.sign == "fencing":
-        return fencings.has(node, earliest, onset.latest + FENCING_RESULT_S)
+        return fencings.has(node, earliest, onset.latest + find_fencing_result_s(store))
     return onset.basis != "seen" and fencings.has(node, earliest, onset.latest)
 
 

@@ -23,11 +23,12 @@ If the pause is longer than the token timeout, the other nodes drop the node fro
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.common.windows import LOSS_DETECTION_S, NOTABLE_WAIT_S
+from pcmklog.common.windows import NOTABLE_WAIT_S
 from pcmklog.database.near import has_time_between
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.events import name_entry, select_entries
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.nodes.ends.pauses import Pause, find_pauses
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
@@ -45,8 +46,9 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
     for entry in select_entries(store, "software-paused"):
         pause = pauses[entry.proofs[0]]
         first, last = pause.events[0].ts, pause.events[-1].ts
+        detection_s = find_loss_detection_s(store)
         # A pause below the token timeout must not be mistaken for the cause of a nearby loss.
-        is_near_loss = has_time_between(losses, first - LOSS_DETECTION_S, last + LOSS_DETECTION_S)
+        is_near_loss = has_time_between(losses, first - detection_s, last + detection_s)
         is_minor = pause.is_short and (is_near_loss or _is_in_start(store, pause.node, first, last))
         finding = replace(_report_pause(pause), severity="info" if is_minor else None, entry=name_entry(entry))
         yield _date_from_timeout(finding, pause)

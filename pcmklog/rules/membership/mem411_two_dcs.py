@@ -21,7 +21,7 @@ from collections.abc import Iterator, Mapping
 from itertools import islice
 from operator import attrgetter
 
-from pcmklog.common.windows import LOSS_TO_PLAN_S, MEMBERSHIP_LINES_S
+from pcmklog.common.windows import DC_HANDOVER_S, LOSS_TO_PLAN_S, MEMBERSHIP_LINES_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
@@ -30,7 +30,6 @@ from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing
 
 Reign = tuple[DatedEvent, float, list[int]]
-DC_HANDOVER_S = 5.0  # for which two nodes may both be DC while one gives way
 # The last one bounds all: the end of the log.  A controller that takes over as Corosync starts is of the new life.
 ENDS = """
 select node, coalesce(ended, last) as ts, false as anew from life

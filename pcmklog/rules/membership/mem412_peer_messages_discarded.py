@@ -24,7 +24,7 @@ from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-MANY = 3  # messages and seconds from which on it is no passing moment
+MANY = 3  # fewer discarded messages are just a passing state
 LASTING_DISCARD_S = 20.0  # from which discarded messages are not just a passing state
 
 

@@ -10,7 +10,6 @@ from math import inf
 from typing import Any, NamedTuple
 
 from pcmklog.common.windows import (
-    LOSS_DETECTION_S,
     LOSS_TO_FENCING_S,
     MEMBER_LIST_DELAY_S,
     MEMBERSHIP_LINES_S,
@@ -20,6 +19,7 @@ from pcmklog.common.windows import (
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, get_first_field, make_row
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.fencing.requests import read_effective_fencings, read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
@@ -158,7 +158,7 @@ def _stayed_silent(store: Store, departure: Departure) -> bool:
     views = group_intervals(store, "members").get(departure.observer, ())
     later = [view.value for view in views if view.since > departure.ts + SAME_LOSS_S and view.value not in NO_VALUE]
     is_missed = bool(later) and not any(departure.node in members.split(", ") for members in later)
-    return is_missed and SAME_LOSS_S <= departure.ts - coalesce(last, inf) <= LOSS_DETECTION_S
+    return is_missed and SAME_LOSS_S <= departure.ts - coalesce(last, inf) <= find_loss_detection_s(store)
 
 
 def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Departure]:
@@ -175,12 +175,11 @@ def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Dep
         while shutdowns and shutdowns[-1][1] <= row.ts:
             node, since, end = shutdowns.pop()
             began[node] = since
-            until[node] = max(until[node], end + LOSS_DETECTION_S)
+            until[node] = max(until[node], end + find_loss_detection_s(store))
         last, earlier[row.observer, row.node] = earlier.get((row.observer, row.node)), row
         is_back = last is not None and last.back is not None and last.ts >= began.get(row.node, inf)
-        restart = read_returns(store)[row.node].find_last(
-            ["corosync"], until[row.node] - LOSS_DETECTION_S, row.ts - SAME_LOSS_S
-        )
+        stopped = until[row.node] - find_loss_detection_s(store)
+        restart = read_returns(store)[row.node].find_last(["corosync"], stopped, row.ts - SAME_LOSS_S)
         is_back = is_back or restart is not None
         is_lost = is_back and silent.has(row.observer, row.ts - MEMBER_LIST_DELAY_S, row.ts + MEMBER_LIST_DELAY_S)
         yield row._replace(is_planned=row.ts <= until[row.node] and not is_lost)

@@ -5,9 +5,10 @@ from math import inf
 from operator import itemgetter
 from typing import NamedTuple
 
-from pcmklog.common.windows import LOSS_DETECTION_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.store import Row, Store, once
@@ -112,7 +113,7 @@ def find_unresponsive(store: Store, leave: Leave) -> Phase | None:
     absence, lost = leave.absence, leave.departure
     if lost is None or lost.kind != "node-lost" or leave.began < lost.ts:  # it left, or it was fenced first
         return None
-    before = Frame(max(absence.left - SAME_MOMENT_S, lost.ts - LOSS_DETECTION_S), lost.ts)
+    before = Frame(max(absence.left - SAME_MOMENT_S, lost.ts - find_loss_detection_s(store)), lost.ts)
     signs = _list_signs_of_silence(store, absence, before, lost.proofs[0])
     began, proof = min(signs, key=itemgetter(0), default=(lost.ts, None))
     return Phase("unresponsive", began, lost.ts, proof, absence.node) if began < lost.ts else None

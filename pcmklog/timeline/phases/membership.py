@@ -6,7 +6,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.common.windows import LOSS_DETECTION_S
+from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, NodeView, track_node_views
@@ -185,5 +185,5 @@ def _list_token_waits(store: Store, node: str, frame: Frame) -> Iterator[Phase]:
     for before, after in pairwise(_index_views(store).select(node, frame)):
         has_shrunk = 0 < len(after.view.members) < len(before.view.members)
         lost = index_token_losses(store).last(node, after.since) if has_shrunk else None
-        if lost and max(before.since, after.since - LOSS_DETECTION_S) <= lost.ts:
+        if lost and max(before.since, after.since - find_loss_detection_s(store)) <= lost.ts:
             yield Phase("consensus", lost.ts, after.since, lost.id, node)
