@@ -19,7 +19,7 @@ OFFERED = {
     rule: "Rule bounded chosen rule rules",
     standins: "load",
     status: "status_facts facts_about detect_entry status_finding status_candidate is_left_to_logs capitalize "
-    "CONFIDENCE DAY_S NEAR_S FIRST NORMAL LAST AFTER_FACTS",
+    "CONFIDENCE DAY_S FIRST NORMAL LAST AFTER_FACTS",
     timeline: "Wanted",
     store: "Row Store once",
     words: "clock day duration listing ranges version_key Version",
