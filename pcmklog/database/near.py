@@ -17,14 +17,11 @@ class TimeIndex:
     def __init__(self, rows: Iterable[Row]) -> None:
         self._rows: dict[str, list[Row]] = defaultdict(list)
         self._undated: dict[str, list[Row]] = defaultdict(list)
-        for row in sorted(rows, key=_order):
+        for row in rows:
             (self._undated if row.ts is None else self._rows)[row.node].append(row)
+        for of_node in self._rows.values():
+            of_node.sort(key=_order)
         self._times = {node: [row.ts for row in mine] for node, mine in self._rows.items()}
-
-    @classmethod
-    def with_undated(cls, rows: Iterable[Row]) -> TimeIndex:
-        """Those without a time as well: they are all at the time 0."""
-        return cls(row._replace(ts=0.0) if row.ts is None else row for row in rows)
 
     def between(self, nodes: Iterable[str], low: float, high: float) -> list[Row]:
         """Those of some nodes from one time to another, in order of time."""

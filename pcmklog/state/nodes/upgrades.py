@@ -69,11 +69,11 @@ def _find_changes(store: Store) -> Iterator[PackageUpgrade]:
         found = UPDATED.search(event.text)
         if found and event.node and event.ts is not None:
             yield PackageUpgrade(event.node, event.ts, f"package {found[1]} was updated to {found[2]}", event.id)
-    if not store.find_sources(HISTORY):
-        return
     nodes = [node for node in store.table("node") if node.first_ts is not None]
-    since, until = min((node.first_ts for node in nodes), default=0), max((node.last_ts for node in nodes), default=0)
-    for one in read_package_changes(store, since - TRANSACTION_S, until + LOGGED_LATE_S) if nodes else ():
+    if not nodes or not store.find_sources(HISTORY):
+        return
+    since, until = min(node.first_ts for node in nodes), max(node.last_ts for node in nodes)
+    for one in read_package_changes(store, since - TRANSACTION_S, until + LOGGED_LATE_S):
         node = one.node or (nodes[0].name if len(nodes) == 1 else None)
         if node and one.kind == "package" and PACKAGE.fullmatch(one.subject) and not one.text.endswith("removed"):
             yield PackageUpgrade(node, one.ts, one.text, one.proof)
