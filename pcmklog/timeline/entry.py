@@ -114,6 +114,7 @@ class Kind(NamedTuple):
     is_fault: bool = False
     is_inferred: bool = False
     is_shared: bool = False
+    noun: str = ""
 
 
 @cache

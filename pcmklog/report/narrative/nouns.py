@@ -1,47 +1,44 @@
-"""Choose the noun that opens a row of a post-mortem's timeline, because a name cannot take a capital letter."""
+"""Choose the noun for a row of a timeline that begins with a name, because a name cannot take a capital letter."""
 
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME
-from pcmklog.report.narrative.entries import spell_prose
-from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.narrative.types import EventLine, Span
+from pcmklog.timeline.entry import load_kinds
 
-NOUNS_BY_SUBJECT = {"software": "Daemon", "fencing": "Daemon", "membership": "Nodes", "administration": "Package"}
-NOUNS_BY_KIND = {"service-started": "Service", "maintenance-began": "Node"}
 NOUNS_BY_PROGRAM = {"systemd": "The service manager", "sbd": "Daemon", "pcs": "The tool"}
 
 
 def add_noun(row: EventLine, report: IncidentReport | None = None) -> None:
-    """Note what the name stands for with which a row begins.  Only a row of evidence needs the `report`."""
-    opening = row["text"][0]
-    is_name = not isinstance(opening, str) and opening["kind"] == "name"
+    """Note what the name stands for with which a row begins.  Only a row without an entry needs the `report`."""
+    opening, noun = row["text"][0], ""
+    if isinstance(opening, str):
+        return
     if "kind" in row:
-        noun = _classify_entry(row) if is_name else ""
-    else:
-        noun = _classify_evidence(row, report, is_name=is_name) if report else ""
+        noun = load_kinds()[row["kind"]].noun
+    elif report:
+        noun = _classify_cited(row, opening, report)
     if noun:
         row["noun"] = noun
 
 
-def _classify_entry(row: EventLine) -> str:
-    if row["kind"] in NOUNS_BY_KIND:
-        return NOUNS_BY_KIND[row["kind"]]
-    if row["subject"] == "service":
-        return "Service" if row["is_milestone"] else "Resource"
-    return NOUNS_BY_SUBJECT.get(row["subject"], "")
+def _classify_cited(row: EventLine, opening: Span, report: IncidentReport) -> str:
+    text, nouns = opening["text"], _map_nouns(row, report)
+    if opening["kind"] == "name":
+        is_program = any(isinstance(claim, ProgramLogged) for claim in report.cause)
+        noun = nouns.get(text) or ("Unit" if UNIT_NAME.fullmatch(text) else "Program" if is_program else "")
+        is_list = any(separator in row["text"][1:2] for separator in (", ", " and "))
+    else:  # the title of a rule does not mark its names, so it can only be compared with the known ones
+        nouns |= {name: "Unit" for name in opening.get("names", ()) if UNIT_NAME.fullmatch(name)}
+        name = next((name for name in nouns if text.startswith((f"{name} ", f"{name}, "))), "")
+        noun, is_list = nouns.get(name, ""), text.startswith((f"{name} and ", f"{name}, "))
+    return "Nodes" if noun == "Node" and is_list else noun
 
 
-def _classify_evidence(row: EventLine, report: IncidentReport, *, is_name: bool) -> str:
-    """Return the noun for a text that comes from a rule, and so does not say what its names are."""
-    first, *rest = spell_prose(row["text"]).split()
-    name, findings = first.rstrip(","), report.findings
-    if name in {row["node"], *(node for finding in findings for node in finding.nodes)}:
-        return "Nodes" if name != first or rest[:1] == ["and"] else "Node"
-    if any(name in finding.resources for finding in findings):
-        return "Resource"
-    if name.islower() and any(name == finding.daemon for finding in findings):
-        return "Daemon"
-    if UNIT_NAME.fullmatch(name):
-        return "Unit"
-    is_program = is_name and any(isinstance(claim, ProgramLogged) for claim in report.cause)
-    return NOUNS_BY_PROGRAM.get(name, "Program" if is_program else "")
+def _map_nouns(row: EventLine, report: IncidentReport) -> dict[str, str]:
+    """Return the noun for each name that the incident's findings have."""
+    findings = report.findings
+    nouns = NOUNS_BY_PROGRAM | {finding.daemon: "Daemon" for finding in findings if finding.daemon.islower()}
+    nouns |= {name: "Resource" for finding in findings for name in finding.resources}
+    nodes = (row["node"], *(node for finding in findings for node in finding.nodes))
+    return nouns | dict.fromkeys(filter(None, nodes), "Node")
