@@ -21,6 +21,7 @@ from pcmklog.incidents.sequences import faults
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
+from pcmklog.report.chart.content.rows import load_styles
 from pcmklog.report.data.step_table import milestones
 from pcmklog.rules.advice import guard, hazard_steps, runbook
 from pcmklog.rules.engine import causes, patterns, suppress
@@ -62,6 +63,7 @@ LOADERS = {
     "state/procedures/procedures.toml": procedures.load_procedures.__wrapped__,
     "state/reactions/reactions.toml": matching.load_entries.__wrapped__,
     "timeline/kinds.toml": load_kinds.__wrapped__,
+    "report/chart/content/phases.toml": load_styles.__wrapped__,
 }
 """The loaders, without their caches, of the kinds whose forms leave some keys to the loader."""
 
