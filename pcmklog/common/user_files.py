@@ -61,7 +61,7 @@ RULE_TABLE = Keys(
     rule=Keys("name severity summary what why advice reads"),
     impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
     event=Keys(
-        "kinds title with_routine fold_within severity variant extra",
+        "kinds title with_routine fold_within severity variant extra says_why",
         details=WORDS,
         preceded_by=_NEIGHBOUR,
         followed_by=_NEIGHBOUR,

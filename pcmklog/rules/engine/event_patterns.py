@@ -54,6 +54,7 @@ class TimelinePattern(NamedTuple):
     severity: str | None = None
     variant: str = ""
     extra: tuple[str, ...] = ()
+    says_why: bool = False
 
 
 def spell_detail(entry: Entry, name: str) -> str:
@@ -85,6 +86,7 @@ def read_event_pattern(section: Section) -> TimelinePattern:
         severity=section.choice("severity", SEVERITIES) or None,
         variant=section.get("variant", ""),
         extra=extra,
+        says_why=section.flag("says_why"),
     )
 
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.spans import split_runs
-from pcmklog.model import EntryName, Finding
+from pcmklog.model import SAYS_WHY, EntryName, Finding
 from pcmklog.rules.engine.event_patterns import Neighbour, TimelinePattern, spell_detail
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.virtual_time import get_real_time
@@ -138,12 +138,13 @@ def _report_match(pattern: TimelinePattern, entry: Entry, repeats: Sequence[Entr
         "times": times(1 + len(repeats)) if repeats else "",
     }
     title = _fill_title(pattern.title, values)
+    extra = {name: values[name] for name in pattern.extra if values[name]}
     quote = next((values[name] for name in ("reason", "command") if f"{{{name}}}" in pattern.title), "")
     return replace(
         report_entry(entry, title, repeats),
         severity=pattern.severity,
         variant=pattern.variant,
-        extra={name: values[name] for name in pattern.extra if values[name]},
+        extra={**extra, SAYS_WHY: ""} if pattern.says_why else extra,
         quote=quote,
     )
 
