@@ -114,13 +114,19 @@ class Plan:
         return f"{self.number} ({self.saved})" if self.saved else self.number
 
 
+class _FencingResult(NamedTuple):
+    ended: float
+    target: str
+    outcome: str
+
+
 def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Plan]:
     """Return the transitions in order of time, as far as the lines of a time range show them."""
     executions = list_executions(store, since, until)
     if not executions:
         return []
     inputs = {(row.node, _input_name(row.path)): row for row in store.rows(INPUTS)}
-    fencings = sorted((row for row in read_fencings(store) if row.ended), key=lambda row: row.ended)
+    fencings = sorted(_list_fencing_results(store))
     reasons = _map_reasons(store, [execution.transition for execution in executions], since, until)
     plans = []
     for execution in executions:
@@ -202,15 +208,20 @@ def _list_operations(execution: Execution) -> Iterator[Step]:
             yield Step(line.ts, result if line.result else line.text.partition(" | ")[0])
 
 
-def _list_actions(execution: Execution, fencings: Sequence[Row], zone: Zone) -> Iterator[Step]:
+def _list_fencing_results(store: Store) -> Iterator[_FencingResult]:
+    for row in read_fencings(store):
+        if row.ended is not None and (row.is_done or row.outcome == "failed"):
+            yield _FencingResult(row.ended, row.target, OK if row.is_done else FAILED)
+
+
+def _list_actions(execution: Execution, fencings: Sequence[_FencingResult], zone: Zone) -> Iterator[Step]:
     transition = execution.transition
     first, stop = (bisect_right(fencings, ts, key=lambda row: row.ended) for ts in (transition.ts, execution.next_at))
-    decided = {row.target: row for row in fencings[first:stop] if row.is_done or row.outcome == "failed"}
+    decided = {row.target: row for row in fencings[first:stop]}
     for node in sorted(transition.fences):
         if fencing := decided.get(node):
-            outcome = OK if fencing.is_done else FAILED
-            text = f"fence {node}: {outcome} at {clock(fencing.ended, zone)}"
-            yield Step(fencing.ended, text, outcome, verb="fence", subject=node)
+            text = f"fence {node}: {fencing.outcome} at {clock(fencing.ended, zone)}"
+            yield Step(fencing.ended, text, fencing.outcome, verb="fence", subject=node)
         else:
             yield Step(transition.ts, f"fence {node}", verb="fence", subject=node)
     for node in sorted(transition.stops):
