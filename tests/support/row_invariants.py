@@ -9,6 +9,7 @@ from pcmklog.timeline.build import read_timeline
 SLACK_S = 2.0
 FAILED_OPERATIONS = ("operation-failed", "monitor-failed")
 EVENT_RULES = (
+    "FEN606", "FRK201", "FRK202", "FRK203", "FRK208", "FRK209",
     "MEM401", "MEM402", "MEM403", "MEM404", "MEM405", "MEM406", "MEM407", "MEM413", "QRM501", "QRM506", "QRM507",
 )  # fmt: skip
 

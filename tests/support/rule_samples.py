@@ -64,4 +64,4 @@ def examine_sample(code, sample):
     advice = "\n".join(finding.advice for finding in found)
     severities = {one.severity for one in found}
     undeclared = [one.title for one in findings if " because " in one.title and not says_why(one)]
-    return Outcome(proofs, kinds, severities, any(RULES[code].find(store)), alone, report, advice, undeclared)
+    return Outcome(proofs, kinds, severities, any(RULES[code].findings(store)), alone, report, advice, undeclared)

@@ -262,4 +262,4 @@ def _is_peer_stopped(store: Store, fact: Stated) -> bool:
         for entry in select_entries(store, *COROSYNC_ENDS, *COROSYNC_RETURNS, with_routine=True)
         if entry.node == fact.node and entry.details.program in ("", "Corosync") and not is_after(entry.ts, fact.taken)
     ]
-    return bool(changes) and changes[-1].kind in COROSYNC_ENDS
+    return any(entry.kind in COROSYNC_ENDS for entry in changes[-1:])

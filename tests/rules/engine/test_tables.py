@@ -92,7 +92,7 @@ def test_the_example_of_the_manual_gives_what_the_manual_says(tmp_path):
 def test_the_event_rule_of_the_manual_gives_what_the_manual_says(tmp_path):
     files = dict(EXAMPLE_FILE.findall((ROOT / "docs/contribute/writing-rules.md").read_text("utf-8")))
     bundle(tmp_path, files)
-    (found,) = analyze_briefly([tmp_path / "cluster.log"], rules=[tmp_path / "events"], select=["SIT"])["findings"]
+    (found,) = analyze_briefly([tmp_path / "cluster.log"], rules=[tmp_path / "site"], select=["SIT"])["findings"]
     assert f"{found['severity']} {found['code']} {found['title']}" == files["event_findings"].strip()
     assert found["timeline_entry"] == {"kind": "node-lost", "node": found["node"], "at": found["at"]}
 
