@@ -107,7 +107,8 @@ def _support_values(entry: Entry, events: Sequence[Event]) -> Entry:
     if details.pid is not None:
         entry = entry.add_support(with_pid[0].id) if with_pid else entry._replace(is_inferred=True)
     is_signal_implied = details.signal is not None and not _has_number(events[0], details.signal)
-    return entry._replace(is_inferred=True) if is_signal_implied else entry
+    is_name_cut = "program" in events[0].fields and events[0].fields["program"] != details.program
+    return entry._replace(is_inferred=True) if is_signal_implied or is_name_cut else entry
 
 
 def _has_number(event: Event, number: int | None) -> bool:
