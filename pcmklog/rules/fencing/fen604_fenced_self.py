@@ -92,7 +92,7 @@ def fenced_self(store: Store) -> Iterator[Finding]:
     for breach in list_breaches(store, "fenced-is-silent"):
         node = breach.nodes[0]
         if not is_reported(node, breach.ts):
-            fencing = fenced.last(node, breach.ts)
+            fencing = None if breach.ts is None else fenced.last(node, breach.ts)
             entry = name_entry(fencing.entry) if fencing else None
             yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events), entry=entry)
     for boot in select_entries(store, "booted"):

@@ -322,7 +322,7 @@ def _has_message(store: Store, kind: str, end: DaemonEnd) -> bool:
 
 @once
 def _map_messages(store: Store) -> dict[tuple[str, str | None, int | None], list[float]]:
-    times = defaultdict(list)
+    times: dict[tuple[str, str | None, int | None], list[float]] = defaultdict(list)
     for event in store.events("child.stopping", "child.killed_unresponsive"):
         pid = parse_leading_number(event.fields.get("pid"))
         if pid is not None and event.ts is not None:
