@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from functools import wraps
+from typing import Concatenate
 
 from pcmklog.database.store import Store
 
@@ -14,6 +15,22 @@ def once[Answer](ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
         if ask not in store.cached_results:
             store.cached_results[ask] = ask(store)
         result: Answer = store.cached_results[ask]
+        return result
+
+    return answer
+
+
+def once_per_arguments[**Arguments, Answer](
+    ask: Callable[Concatenate[Store, Arguments], Answer],
+) -> Callable[Concatenate[Store, Arguments], Answer]:
+    """Like `once`, for a function that has further arguments.  They must be hashable."""
+
+    @wraps(ask)
+    def answer(store: Store, /, *arguments: Arguments.args, **options: Arguments.kwargs) -> Answer:
+        key = ask, arguments, *options.items()
+        if key not in store.cached_results:
+            store.cached_results[key] = ask(store, *arguments, **options)
+        result: Answer = store.cached_results[key]
         return result
 
     return answer

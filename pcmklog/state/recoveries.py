@@ -6,8 +6,9 @@ from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Event
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Row, Store
 
 
 class Mending(NamedTuple):
@@ -33,15 +34,11 @@ def _find_end(store: Store, fault: Event) -> Row | None:
     found: Row = fault
     for step in entry["then"]:
         kinds = (step,) if isinstance(step, str) else tuple(step)
-        indexes = _get_indexes(store)
-        if (kinds, same) not in indexes:
-            indexes[kinds, same] = TimeIndex(
-                event._replace(node=_identify(event, same)) for event in store.events(*kinds)
-            )
+        index = _index_events(store, kinds, same)
         key, since = _identify(fault, same), found.ts
         # Of one second, only the lines below it count.
-        later = [row for row in indexes[kinds, same].between([key], since, since) if row.id > found.id]
-        if (following := later[0] if later else indexes[kinds, same].after(key, since)) is None:
+        later = [row for row in index.between([key], since, since) if row.id > found.id]
+        if (following := later[0] if later else index.after(key, since)) is None:
             return None
         found = following
     return found
@@ -51,9 +48,9 @@ def _identify(event: Event, fields: Sequence[str]) -> str:
     return " ".join([event.node or "", *(event.fields.get(name, "") for name in fields)])
 
 
-@once
-def _get_indexes(_store: Store) -> dict[tuple[tuple[str, ...], tuple[str, ...]], TimeIndex]:
-    return {}
+@once_per_arguments
+def _index_events(store: Store, kinds: tuple[str, ...], fields: tuple[str, ...]) -> TimeIndex:
+    return TimeIndex(event._replace(node=_identify(event, fields)) for event in store.events(*kinds))
 
 
 @cache

@@ -10,12 +10,13 @@ from dataclasses import dataclass
 from math import inf
 
 from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.database.once import once_per_arguments
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.attributes import witnesses
 from pcmklog.state.attributes.properties import list_changed_names
 from pcmklog.state.attributes.witnesses import Assignment, Listing
 from pcmklog.state.placement.history import find_input
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 ATTRIBUTE_IN_CIB_S = 60.0  # by which the CIB may show a value later than attrd, which dampens its updates
 RECENT = 8  # changes of one attribute, among which a repeated line is sought
@@ -52,16 +53,14 @@ def has_fallen(one: Assignment) -> bool:
     return one.value == "0" and (one.old or "").isdecimal() and one.old != "0"
 
 
+@once_per_arguments
 def read_history(store: Store, pattern: str) -> AttributeHistory:
     """Return the logged changes of the attributes whose whole name matches a pattern."""
-    known = _get_histories(store)
-    if pattern not in known:
-        is_wanted = compile_pattern(pattern).fullmatch
-        attrd = witnesses.read_attrd(store, [*filter(is_wanted, witnesses.list_attrd_names(store))])
-        others = (one for one in witnesses.read_other_logs(store) if is_wanted(one.name))
-        properties = witnesses.read_properties(store, filter(is_wanted, list_changed_names(store)))
-        known[pattern] = merge_witnesses([*attrd, *others, *properties])
-    return known[pattern]
+    is_wanted = compile_pattern(pattern).fullmatch
+    attrd = witnesses.read_attrd(store, [*filter(is_wanted, witnesses.list_attrd_names(store))])
+    others = (one for one in witnesses.read_other_logs(store) if is_wanted(one.name))
+    properties = witnesses.read_properties(store, filter(is_wanted, list_changed_names(store)))
+    return merge_witnesses([*attrd, *others, *properties])
 
 
 def read_whole_history(store: Store, pattern: str, times: Iterable[float]) -> AttributeHistory:
@@ -76,11 +75,6 @@ def read_whole_history(store: Store, pattern: str, times: Iterable[float]) -> At
 def find_last_change(store: Store, name: str, node: str, at: float) -> Assignment | None:
     """Return the logged change that set the value which an attribute had at a time."""
     return read_history(store, re.escape(name)).find_last_change(name, node, at)
-
-
-@once
-def _get_histories(_store: Store) -> dict[str, AttributeHistory]:
-    return {}
 
 
 def merge_witnesses(values: Iterable[Assignment]) -> AttributeHistory:

@@ -5,6 +5,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import list_property_names
 from pcmklog.state.config.updates import list_updates
@@ -47,12 +48,10 @@ class _Step(NamedTuple):
     parent: str = ""
 
 
+@once_per_arguments
 def list_changes(store: Store, name: str) -> list[PropertyChange]:
     """Return the changes of a property under its present and former name, once for each line that shows them."""
-    known = _get_changes(store)
-    if name not in known:
-        known[name] = _follow_property(store, list_property_names(name))
-    return known[name]
+    return _follow_property(store, list_property_names(name))
 
 
 @once
@@ -60,11 +59,6 @@ def list_changed_names(store: Store) -> list[str]:
     """Return the properties that were changed.  An abort does not say whose option it names; only its id shows that."""
     pairs = (one for one in _list_steps(store) if one.tag == "nvpair" and (one.parent or one.id.startswith(USUAL_SET)))
     return sorted({one.name or one.id.removeprefix(f"{one.parent or USUAL_SET}-") for one in pairs})
-
-
-@once
-def _get_changes(_store: Store) -> dict[str, list[PropertyChange]]:
-    return {}
 
 
 def _follow_property(store: Store, names: Sequence[str]) -> list[PropertyChange]:

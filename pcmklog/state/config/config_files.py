@@ -10,10 +10,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.database.once import once_per_arguments
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.identity.backups import rank_path
 from pcmklog.model import Line
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Row, Store
 
 SECTION = compile_lazily(r"^(.*\b(?:nodelist\.node|clusternodes\.clusternode)\[\d+\])\.([^.]+)$")
 MAX_DIGITS = 12
@@ -53,21 +54,9 @@ class NodeEntry(NamedTuple):
     votes: int
 
 
-@once
-def _get_cache(_store: Store) -> dict[str, list[ConfigFile]]:
-    """Return what `files` found, by the kind of file."""
-    return {}
-
-
+@once_per_arguments
 def read_files(store: Store, kind: str) -> list[ConfigFile]:
     """Return one file of a kind for each node that has one, or else that of the cluster."""
-    known = _get_cache(store)
-    if kind not in known:
-        known[kind] = _read_files(store, kind)
-    return known[kind]
-
-
-def _read_files(store: Store, kind: str) -> list[ConfigFile]:
     paths = {source.id: source.path for source in store.sources}
     found = []
     for node, rows in group_rows(store.settings(kind), "node").items():

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 from itertools import chain
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Line
 from pcmklog.parsers.inventory import multipath, storage
 from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
@@ -17,7 +18,7 @@ from pcmklog.state.host.collected.inventory import MOUNTS
 from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, read_node_outputs
 from pcmklog.state.host.commands.mounts import MountEntry, parse_fstab_line
 from pcmklog.state.host.measurements.space import DF
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 BLOCK_DEVICES = CommandOutput.named("lsblk")
 MAPS = CommandOutput.named(r"multipath(?: v\d)? ll?")
@@ -63,12 +64,10 @@ def list_mounted_devices(store: Store, node: str) -> list[tuple[str, str]]:
     return [*dict.fromkeys(pairs)]
 
 
+@once_per_arguments
 def list_path_uses(store: Store, node: str, kind: str) -> list[PathUse]:
     """Return the loop devices, swap areas, exports or open files."""
-    known = _get_uses(store)
-    if (node, kind) not in known:
-        known[node, kind] = [*storage.parse_path_uses(kind, _read_lines(store, node, USES[kind]))]
-    return known[node, kind]
+    return [*storage.parse_path_uses(kind, _read_lines(store, node, USES[kind]))]
 
 
 def list_boot_mounts(store: Store, node: str) -> Iterator[tuple[Line, MountEntry]]:
@@ -81,8 +80,3 @@ def list_boot_mounts(store: Store, node: str) -> Iterator[tuple[Line, MountEntry
 
 def _read_lines(store: Store, node: str, output: CommandOutput) -> NumberedLines:
     return [*chain.from_iterable(read_node_outputs(store, node, output))]
-
-
-@once
-def _get_uses(_store: Store) -> dict[tuple[str, str], list[PathUse]]:
-    return {}

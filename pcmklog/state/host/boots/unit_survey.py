@@ -12,6 +12,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S, SYSLOG_START_S
+from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import SHOWN_SETTING, split_shown_units
 from pcmklog.state.host.boots.boot_history import read_boot_history
@@ -58,23 +59,12 @@ class SurveyedUnit(NamedTuple):
         return any(text.origin == "file" for text in self.texts)
 
 
+@once_per_arguments
 def survey_units(store: Store, node: str, at: float) -> list[SurveyedUnit]:
     """Return the services and mounts of the boots and shutdowns that are nearest to a time, and those started after it.
 
     The peers usually have the same units, so their nearest boot counts too.
     """
-    known = _get_surveys(store)
-    if (node, at) not in known:
-        known[node, at] = _survey(store, node, at)
-    return known[node, at]
-
-
-@once
-def _get_surveys(_store: Store) -> dict[tuple[str, float], list[SurveyedUnit]]:
-    return {}
-
-
-def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
     steps: dict[str, UnitChange] = {}
     messages: dict[str, list[LogLine]] = defaultdict(list)
     removed_mounts: set[str] = set()

@@ -10,6 +10,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.common.times import unknown_first
+from pcmklog.database.once import once_per_arguments
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers.inventory import network, system
@@ -20,7 +21,7 @@ from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.collected.outputs import MAX_LINE_LENGTH, SYSSTATS, CommandOutput, read_node_outputs
 from pcmklog.state.host.logs.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks
 from pcmklog.state.host.logs.service_logs import find_service_logs
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 __all__ = [
     "Address",
@@ -70,17 +71,10 @@ def find_inventory(store: Store, node: str | None, until: float = inf) -> Invent
     """Return the inventory of a node; the ports that its programs announced are sought in the logs before `until`."""
     if node is None:
         return Inventory()
-    known = _get_cache(store)
-    if node not in known:
-        known[node] = _read_outputs(store, node)
+    collected = _read_outputs(store, node)
     logged = sorted(_find_announced_listeners(store, node, until), key=lambda one: -unknown_first(one.logged_at))
-    listeners = _drop_repeated([*(known[node].listeners or ()), *logged], attrgetter("port", "address", "program"))
-    return known[node]._replace(listeners=listeners)
-
-
-@once
-def _get_cache(_store: Store) -> dict[str, Inventory]:
-    return {}
+    listeners = _drop_repeated([*(collected.listeners or ()), *logged], attrgetter("port", "address", "program"))
+    return collected._replace(listeners=listeners)
 
 
 def read_interfaces(store: Store, node: str) -> tuple[tuple[Interface, ...], tuple[Address, ...]]:
@@ -102,6 +96,7 @@ def _parse_outputs[Item](
     return [[*parser(lines)] for lines in read_node_outputs(store, node, output)]
 
 
+@once_per_arguments
 def _read_outputs(store: Store, node: str) -> Inventory:
     def parse[Item](output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
         return _parse_outputs(store, node, output, parser)

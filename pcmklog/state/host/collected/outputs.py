@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.database.once import once_per_arguments
 from pcmklog.database.rawtext import read_chunk_text
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
@@ -48,10 +49,7 @@ class CommandOutput(NamedTuple):
 
 def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
     """Yield the files that hold an output; in a small bundle, one with a mark may have any name."""
-    found = _get_found_outputs(store)
-    if output not in found:
-        found[output] = _search_outputs(store, output)
-    return iter(found[output])
+    return iter(_search_outputs(store, output))
 
 
 def read_outputs(store: Store, output: CommandOutput) -> Iterator[tuple[Row, list[str]]]:
@@ -70,11 +68,7 @@ def number_lines(store: Store, source: Row, max_length: int | None = MAX_LINE_LE
     return [(Line(source.id, number), text[:max_length]) for number, text in enumerate(lines, 1)]
 
 
-@once
-def _get_found_outputs(_store: Store) -> dict[CommandOutput, list[Row]]:
-    return {}
-
-
+@once_per_arguments
 def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
     named = [row for row in store.find_sources(output.path) if row.role != "binary"]
     if not output.mark:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter
 
 from pcmklog.common.windows import COPY_DELAY_S
+from pcmklog.database.once import once_per_arguments
 from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import clean_block
@@ -81,17 +82,11 @@ def add_earlier_lines(
 
 def read_line_at(store: Store, proof: Line, ts: float, node: str | None) -> LogLine | None:
     """Return the line of a log at a place, whose time and node are known; None if it has no header."""
-    if proof not in (known := _get_records(store)):
-        known[proof] = _read_record(store, proof)
-    return LogLine(ts, node, _map_paths(store)[proof.source], proof, *record) if (record := known[proof]) else None
+    record = _read_record(store, proof)
+    return LogLine(ts, node, _map_paths(store)[proof.source], proof, *record) if record else None
 
 
-@once
-def _get_records(_store: Store) -> dict[Line, Record | None]:
-    """Return the single lines that were read: each incident asks for the same rare ones."""
-    return {}
-
-
+@once_per_arguments  # each incident asks for the same rare lines
 def _read_record(store: Store, proof: Line) -> Record | None:
     text = next(iter(store.raw_lines(proof.source, proof.line, proof.line)), "")
     if log := _map_service_logs(store).get(proof.source):

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Line
 from pcmklog.state.host.collected.collection import is_section
 from pcmklog.state.host.collected.file_times import read_file_times
@@ -45,20 +46,18 @@ class FileDifference(NamedTuple):
     peers_modified: dict[str, float | None]
 
 
+@once_per_arguments
 def compare_peer_files(store: Store, node: str | None) -> list[FileDifference]:
     """Return the differences by path; comments, blanks and the order of lines do not count.
 
     Files of keys and passwords are left out.  The report hides the values of other files: see `quoted_lines`.
     """
-    known = _get_cache(store)
-    if node not in known:
-        files = [(path, copies) for path, copies in _list_differing_files(store) if node in copies][:MAX_FILES]
-        found = (
-            _compare(store, path, copies[node], [one for one in copies.values() if one.node != node])
-            for path, copies in files
-        )
-        known[node] = sorted((one for one in found if one.only_here or one.only_on_peers), key=lambda one: one.path)
-    return known[node]
+    files = [(path, copies) for path, copies in _list_differing_files(store) if node in copies][:MAX_FILES]
+    found = (
+        _compare(store, path, copies[node], [one for one in copies.values() if one.node != node])
+        for path, copies in files
+    )
+    return sorted((one for one in found if one.only_here or one.only_on_peers), key=lambda one: one.path)
 
 
 @once
@@ -96,11 +95,6 @@ def is_compared_by_lines(path: str, copies: Iterable[Row]) -> bool:
     """Return whether the copies of a file are small texts under /etc that are not named like a secret."""
     is_small = all(row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES for row in copies)
     return is_small and path.startswith("/etc/") and not (SECRET_PATH.search(path) or MAY_BE_SECRET.search(path))
-
-
-@once
-def _get_cache(_store: Store) -> dict[str | None, list[FileDifference]]:
-    return {}
 
 
 @once
