@@ -8,6 +8,7 @@ from math import inf, nextafter
 from pcmklog.common.times import unknown_first
 from pcmklog.database.once import once
 from pcmklog.database.requirements import Query
+from pcmklog.database.rows import make_row
 from pcmklog.database.store import Row, Store
 
 
@@ -64,6 +65,11 @@ def has_time_between(times: Sequence[float], low: float, high: float) -> bool:
     """Return whether any of the sorted times lies between `low` and `high`, inclusive."""
     at = bisect_left(times, low)
     return at < len(times) and times[at] <= high
+
+
+def index_times(times: Iterable[tuple[str | None, float | None]]) -> TimeIndex:
+    """Return an index of pairs of a node and a time."""
+    return TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in times)
 
 
 def index_by_time(query: str | Query) -> Callable[[Store], TimeIndex]:

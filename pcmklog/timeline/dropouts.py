@@ -21,6 +21,7 @@ from pcmklog.state.membership.member_losses import (
     find_partitions,
     is_completed_shutdown,
     list_member_losses,
+    read_planned_stops,
 )
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.membership.reported_losses import VICTIM_KINDS
@@ -113,7 +114,7 @@ def list_remote_dropouts(store: Store) -> list[Dropout]:
 @once
 def list_member_dropouts(store: Store) -> list[Dropout]:
     """Return the losses of members that neither a planned stop nor a partition explains."""
-    stops = PlannedStops(store, map_member_names(store))
+    stops = read_planned_stops(store)
     unexplained = (loss for loss in list_member_losses(store) if not _is_explained(store, loss, stops))
     episodes = [run for losses in group_rows(unexplained, "peer").values() for run in _split_episodes(store, losses)]
     return [_describe_dropout(store, losses, stops) for losses in _merge_simultaneous(store, episodes)]

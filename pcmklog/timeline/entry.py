@@ -1,11 +1,12 @@
 """An entry of the timeline, and the table of its kinds."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
+from pcmklog.database.near import TimeIndex, index_times
 from pcmklog.model import Line
 from pcmklog.state.virtual_time import get_real_time
 
@@ -103,6 +104,11 @@ class Entry(NamedTuple):
     def is_fencing(self) -> bool:
         """Whether it shows that its node was fenced.  If two nodes fence each other, they may log no result."""
         return self.kind in ("fenced", "fencing-confirmed") or (self.kind == "host-down" and bool(self.details.peer))
+
+
+def index_entries(entries: Iterable[Entry]) -> TimeIndex:
+    """Return an index of the nodes and times of some entries."""
+    return index_times((entry.node, entry.ts) for entry in entries)
 
 
 class Kind(NamedTuple):

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import coalesce, make_row
+from pcmklog.database.rows import coalesce
 from pcmklog.state.config.cluster_windows import find_join_s
 from pcmklog.state.nodes.presence import was_greeted
 from pcmklog.state.nodes.run_index import find_last_run
@@ -16,7 +16,7 @@ from pcmklog.state.sequences.failed_joins import shows_join
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.entry import Entry, index_entries
 
 JOINS = ("node-joined", "node-rejoined")
 MEMBERSHIP_CHANGES = (*JOINS, "node-left", "node-lost")
@@ -38,12 +38,13 @@ class _Signs(NamedTuple):
 
 def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
     """Yield the entries.  A join is only one of Corosync unless the logs show that Pacemaker followed."""
+    of_pacemaker = [entry for entry in entries if entry.details.program == PACEMAKER]
     signs = _Signs(
-        changes=_index([entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES]),
-        failures=_index([entry for entry in entries if entry.kind in FAILED_JOINS]),
-        stops=_index([entry for entry in entries if _is_stop_of_pacemaker(entry)]),
-        starts=_index([entry for entry in entries if _is_start_of_pacemaker(entry)]),
-        crashes=_index([entry for entry in entries if entry.kind in DAEMON_ENDS]),
+        changes=index_entries(entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES),
+        failures=index_entries(entry for entry in entries if entry.kind in FAILED_JOINS),
+        stops=index_entries(entry for entry in of_pacemaker if entry.kind == "software-stopped"),
+        starts=index_entries(entry for entry in of_pacemaker if entry.kind == "software-started"),
+        crashes=index_entries(entry for entry in entries if entry.kind in DAEMON_ENDS),
     )
     for entry in entries:
         if entry.kind not in JOINS or entry.node is None or _has_pacemaker_joined(store, signs, entry.node, entry.ts):
@@ -68,18 +69,6 @@ def _has_pacemaker_joined(store: Store, signs: _Signs, node: str, joined: float)
     if signs.crashes.has(node, joined - SAME_MOMENT_S, min(soon, joined + CRASH_AFTER_JOIN_S)):
         return False  # a daemon that is respawned in a loop runs, but never joins
     return _has_pacemaker_run(store, node, joined, soon)  # many logs have no message about the join itself
-
-
-def _index(entries: Sequence[Entry]) -> TimeIndex:
-    return TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
-
-
-def _is_start_of_pacemaker(entry: Entry) -> bool:
-    return entry.kind == "software-started" and entry.details.program == PACEMAKER
-
-
-def _is_stop_of_pacemaker(entry: Entry) -> bool:
-    return entry.kind == "software-stopped" and entry.details.program == PACEMAKER
 
 
 @once

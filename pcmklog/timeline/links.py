@@ -1,7 +1,7 @@
 """The entries about the links of the cluster network.  A link that goes down with one of its nodes is routine."""
 
 from bisect import bisect_left
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from math import inf
 from operator import attrgetter
 
@@ -14,13 +14,13 @@ from pcmklog.common.windows import (
     SAME_RESULT_S,
     TRAILING_LINES_S,
 )
-from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time, index_times
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import DatedEvent
 from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.links import LinkChange, list_link_changes, name_other_end
-from pcmklog.state.membership.member_losses import PlannedStops, is_completed_shutdown
+from pcmklog.state.membership.member_losses import is_completed_shutdown, read_planned_stops
 from pcmklog.state.membership.members import map_member_names, resolve_node_ids
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.ends.pauses import parse_seconds
@@ -207,12 +207,6 @@ def _is_off(store: Store, node: str, ts: float) -> bool:
 
 
 @once
-def read_planned_stops(store: Store) -> PlannedStops:
-    """Return when the nodes were stopped on purpose."""
-    return PlannedStops(store, map_member_names(store))
-
-
-@once
 def _index_ends(store: Store) -> TimeIndex:
     """Return the times at which Corosync, Heartbeat or the whole node ended."""
     runs = (run for run in read_runs(store) if run.role == MESSAGING and run.how in ("stopped", "exited", "killed"))
@@ -221,19 +215,15 @@ def _index_ends(store: Store) -> TimeIndex:
     ends += [(fencing.target, fencing.ended) for fencing in read_fencings(store) if fencing.is_done]
     ends += [(entry.node, entry.ts) for entry in list_sudden_ends(store) if entry.kind == "host-down"]
     ends += [(absence.node, absence.left) for absence in _list_orderly_absences(store)]
-    return _index(ends)
+    return index_times(ends)
 
 
 @once
 def _index_starts(store: Store) -> TimeIndex:
     starts = [(run.node, run.began) for run in read_runs(store) if run.role == MESSAGING]
-    return _index([*starts, *((absence.node, absence.rejoined) for absence in _list_orderly_absences(store))])
+    return index_times([*starts, *((absence.node, absence.rejoined) for absence in _list_orderly_absences(store))])
 
 
 def _list_orderly_absences(store: Store) -> list[Absence]:
     """Return the shutdowns that the peers saw.  The bundle may lack the logs of the node itself."""
     return [absence for absence in read_absences(store) if absence.kind == "shutdown"]
-
-
-def _index(times: Iterable[tuple[str | None, float | None]]) -> TimeIndex:
-    return TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in times)

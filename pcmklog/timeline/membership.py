@@ -6,18 +6,18 @@ from typing import NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, make_row
+from pcmklog.database.rows import make_row
 from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.returns import name_member
-from pcmklog.state.nodes.run_index import find_last_run, group_runs
+from pcmklog.state.nodes.run_index import find_last_run, group_runs, index_starts_of
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.timeline.dropouts import list_unshown_dropouts
-from pcmklog.timeline.entry import Details, Entry
+from pcmklog.timeline.entry import Details, Entry, index_entries
 from pcmklog.timeline.links import list_link_entries
 from pcmklog.timeline.network import list_network_entries
 from pcmklog.timeline.partitions import list_partition_entries
@@ -43,7 +43,7 @@ def list_membership_entries(store: Store) -> Iterator[Entry]:
     yield from list_partition_entries(store)
     yield from joins
     yield from _list_refusals(store)
-    yield from list_quorum_entries(store, _index_entries(joins))
+    yield from list_quorum_entries(store, index_entries(joins))
     yield from list_device_entries(store)
     yield from _list_dc_changes(store)
 
@@ -138,7 +138,7 @@ def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
     """
     runs = (run for run in read_runs(store) if run.role == MESSAGING)
     joins = [join for run in runs if (join := _find_join(store, run))]
-    returns, starts = _index_entries(rejoins), _index_starts(store)
+    returns, starts = index_entries(rejoins), index_starts_of(store, MESSAGING)
     entries = {}
     for join in joins:
         absence = find_absence(store, join.node, join.started + SAME_MOMENT_S)
@@ -168,14 +168,6 @@ def _find_join(store: Store, run: DaemonRunRow) -> _Join | None:
         if any((peer, MESSAGING) in group_runs(store) for peer in peers):
             return _Join(run.node, run.began, view.ts, view.id, peers, is_inferred=True)
     return None if line is None else _Join(run.node, run.began, line.ts, line.id, (line.observer,))
-
-
-def _index_starts(store: Store) -> TimeIndex:
-    return TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
-
-
-def _index_entries(entries: Sequence[Entry]) -> TimeIndex:
-    return TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
 
 
 def _list_refusals(store: Store) -> Iterator[Entry]:

@@ -7,7 +7,8 @@ from pcmklog.common.windows import BOOT_TO_CLUSTER_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign, read_runs
+from pcmklog.state.nodes.run_index import index_starts_of
+from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.processes import SILENT_ATTEMPTS, list_leading_runs, map_last_child_ends
 from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, FailedStart, FailureKind
@@ -219,7 +220,7 @@ def _list_plugin_failures(store: Store) -> Iterator[Entry]:
 
 def _list_reports_of_plugin(store: Store) -> Iterator[Entry]:
     """Yield what Pacemaker's plugin does when Corosync is asked to stop.  It repeats a refusal until Pacemaker ends."""
-    starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
+    starts = index_starts_of(store, MESSAGING)
     reported = set()
     for event in store.events(*PLUGIN_LINES):
         if event.ts is None or event.node is None:

@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S, ORDERLY_LEAVE_S, SHUTDOWN_S
-from pcmklog.database.near import TimeIndex, has_time_between
+from pcmklog.database.near import has_time_between
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.rows import group_rows, make_row
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.membership.heartbeat import find_ping_nodes
@@ -16,10 +16,9 @@ from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve
 from pcmklog.state.membership.reported_losses import list_reported_losses
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.returns import MEMBERSHIP_KINDS, name_member, read_returns
-from pcmklog.state.nodes.run_index import index_messaging_runs
-from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.nodes.run_index import index_messaging_runs, index_starts, list_started_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.store import Query, Store, once
 
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
@@ -149,7 +148,7 @@ _member_lists = once(lambda store: group_intervals(store, "members"))
 @once
 def find_partitions(store: Store) -> list[list[MemberLoss]]:
     """Return the losses of each partition; mutual losses need no line that calls them unexpected."""
-    stops = PlannedStops(store, map_member_names(store))
+    stops = read_planned_stops(store)
     unsure = (loss for loss in (*list_member_losses(store), *_list_plugin_losses(store)) if not loss.unexpected)
     dated_ = [loss for loss in unsure if loss.observer and get_real_time(loss.ts) is not None]
     unplanned = [loss for loss in dated_ if not any(stops.was_stopping(node, loss.ts) for node in loss[:2])]
@@ -278,11 +277,6 @@ def _find_one_sided_losses(
     ]
 
 
-@once
-def _list_stops(store: Store) -> list[Row]:
-    return store.rows(STOPS)
-
-
 def is_completed_shutdown(event: Event) -> bool:
     """Return whether the DC saw a peer leave as planned; the other lines of this kind say that it had no such plan."""
     return event.kind == "controller.peer_stopped" and "do_shutdown of " in event.text
@@ -293,7 +287,7 @@ class PlannedStops:
 
     def __init__(self, store: Store, known: dict[str, str]) -> None:
         self.times: dict[str, list[float]] = defaultdict(list)
-        for row in _list_stops(store):
+        for row in store.rows(STOPS):
             self.times[row.node].append(row.ts)
         for event in store.events("corosync.stopped_by_admin"):
             if event.ts is not None:
@@ -305,8 +299,7 @@ class PlannedStops:
                 self.times[event.fields.get("node", "")].append(event.ts)
         for times in self.times.values():
             times.sort()
-        started = (run for run in read_runs(store) if run.role == "messaging" and run.how not in ("refused", "failed"))
-        self._starts = TimeIndex(make_row(id=run.id, node=run.node, ts=run.began) for run in started)
+        self._starts = index_starts(list_started_runs(store, "messaging"))
 
     def was_stopping(self, node: str, ts: float, before: float = SHUTDOWN_S, after: float = 3.0) -> bool:
         """Return whether the node was being stopped at this time, or had just been and has not run for long since."""
@@ -317,3 +310,9 @@ class PlannedStops:
     def list_stopping(self, ts: float, before: float, after: float = 3.0) -> list[str]:
         """Return the nodes that were being stopped at this time, or had just been."""
         return sorted(node for node in self.times if node and self.was_stopping(node, ts, before, after))
+
+
+@once
+def read_planned_stops(store: Store) -> PlannedStops:
+    """Return when the nodes were stopped on purpose."""
+    return PlannedStops(store, map_member_names(store))

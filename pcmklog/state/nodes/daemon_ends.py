@@ -17,7 +17,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.divergence.exits import find_daemon_by_unit, parse_leading_number
-from pcmklog.state.sequences.daemon_run import CONTROLLER, DaemonRunRow, EndSign, read_runs
+from pcmklog.state.sequences.daemon_run import CONTROLLER, DaemonRunRow, EndSign, map_runs, read_runs
 from pcmklog.store import Query, Store, once
 
 SIGABRT, SIGKILL, SIGSEGV, SIGTERM = 6, 9, 11, 15
@@ -332,8 +332,6 @@ def _map_messages(store: Store) -> dict[tuple[str, str | None, int | None], list
 
 def _list_unwatched_ends(store: Store) -> Iterator[DaemonEnd]:
     """Yield the daemons that ended while no pacemakerd ran.  The next one adopts the others, and has to fork these."""
-    rows = store.rows(UNWATCHED_ENDS, SURVIVAL_S)
-    runs = {run.id: run for run in read_runs(store)} if rows else {}
-    for row in rows:
-        run, events = runs[row.run], [row.fork, *row.adoptions]
+    for row in store.rows(UNWATCHED_ENDS, SURVIVAL_S):
+        run, events = map_runs(store)[row.run], [row.fork, *row.adoptions]
         yield DaemonEnd(run.node, run.daemon, run.pid, row.noticed, events, is_kill=False, run=run, is_unwatched=True)

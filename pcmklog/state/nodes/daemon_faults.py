@@ -35,11 +35,10 @@ class ForkSymptom(Enum):
 
 
 class ForkFailure(NamedTuple):
-    """A series of failed forks with one symptom.  `refusals` are the kernel's messages that give the reason."""
+    """A series of failed forks with one symptom."""
 
     symptom: ForkSymptom
     events: Sequence[Event]
-    refusals: Sequence[Event]
 
 
 class Hang(NamedTuple):
@@ -64,15 +63,15 @@ def list_fork_failures(store: Store) -> list[ForkFailure]:
         if symptom := _classify_fork(event):
             by_symptom.setdefault(symptom, []).append(event)
     refusals = by_symptom.pop(ForkSymptom.KERNEL_REFUSED, [])
-    by_kernel, by_daemons = TimeIndex(refusals), TimeIndex(event for events in by_symptom.values() for event in events)
+    by_daemons = TimeIndex(event for events in by_symptom.values() for event in events)
     failures = [
-        ForkFailure(symptom, series, _select_near(by_kernel, node, series))
+        ForkFailure(symptom, series)
         for symptom, events in by_symptom.items()
-        for node, series in split_episodes(store, events, EPISODE_GAP_S)
+        for _, series in split_episodes(store, events, EPISODE_GAP_S)
     ]
     for node, series in split_episodes(store, refusals, EPISODE_GAP_S):
         if not _select_near(by_daemons, node, series):
-            failures.append(ForkFailure(ForkSymptom.KERNEL_REFUSED, series, ()))
+            failures.append(ForkFailure(ForkSymptom.KERNEL_REFUSED, series))
     return failures
 
 

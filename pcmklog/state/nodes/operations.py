@@ -4,21 +4,22 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
+from operator import attrgetter
 
 from pcmklog.common.windows import AFTERMATH_S, LOSS_TO_PLAN_S, ROUNDING_S, SAME_LOSS_S, SLOW_REACTION_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, coalesce, make_row, sort_rows
+from pcmklog.database.rows import coalesce, make_row, sort_rows
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.cluster_windows import find_loss_detection_s
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
-from pcmklog.state.nodes.shutdown_requests import ShutdownRequests
+from pcmklog.state.nodes.run_index import index_starts_of
+from pcmklog.state.nodes.shutdown_requests import index_shutdown_requests
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
-from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store
 
 
@@ -43,7 +44,7 @@ class _Operation:
 def fill_operations(store: Store) -> None:
     """Fill the tables `operation` and `operation_move`."""
     exits = sorted(_collect_operations(store), key=lambda out: (out.began, out.node))
-    plans, results, requests = list_transitions(store), Results(store), ShutdownRequests(store)
+    plans, results, requests = list_transitions(store), Results(store), index_shutdown_requests(store)
     operations: dict[str, list[object]] = {}
     moves: dict[str, list[object]] = {}
     for out in exits:
@@ -69,7 +70,7 @@ def _append(columns: dict[str, list[object]], row: dict[str, object]) -> None:
 def _collect_operations(store: Store) -> list[_Operation]:
     """Return shutdowns, losses, fencing and standby; what belongs together is one operation."""
     exits = []
-    starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == "mcp")
+    starts = index_starts_of(store, "mcp")
     for row in sort_rows(store.table("sequence"), "began", "id"):
         if row.kind == "shutdown" and row.began is not None:
             ended, again = row.ended or row.began, starts.after(row.node, row.began)
@@ -133,8 +134,8 @@ def _add_transitions(out: _Operation, plans: list[Transition]) -> None:
     """
     latest: dict[str, Move] = {}
     first = True
-    begin = bisect_left(plans, out.began - ROUNDING_S, key=_get_time)
-    for plan in plans[begin : bisect_right(plans, out.until + ROUNDING_S, key=_get_time)]:
+    begin = bisect_left(plans, out.began - ROUNDING_S, key=attrgetter("ts"))
+    for plan in plans[begin : bisect_right(plans, out.until + ROUNDING_S, key=attrgetter("ts"))]:
         # This is what the node planned on its own, outside the ring.
         if plan.scheduler == out.node and plan.ts >= out.left - ROUNDING_S:
             continue
@@ -149,10 +150,6 @@ def _add_transitions(out: _Operation, plans: list[Transition]) -> None:
                 latest[move.resource]._replace(target=move.target) if move.resource in latest else move
             )
     out.moves = sorted(latest.values(), key=lambda move: (move.ts, move.event))
-
-
-def _get_time(plan: Transition) -> float:
-    return plan.ts
 
 
 def _list_caused_moves(plan: Transition, node: str, *, loss: bool) -> Iterator[Move]:

@@ -13,6 +13,7 @@ from math import inf
 from pcmklog.common.times import unknown_first, unknown_last
 from pcmklog.common.windows import TRAILING_LINES_S
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.once import once_per_arguments
 from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row, sort_rows
 from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
@@ -63,6 +64,12 @@ def list_started_runs(store: Store, *roles: str) -> list[DaemonRunRow]:
 def index_starts(rows: Iterable[DaemonRunRow]) -> TimeIndex:
     """Index runs by their node and start."""
     return TimeIndex(add_columns(run, ts=run.began) for run in rows)
+
+
+@once_per_arguments
+def index_starts_of(store: Store, role: str) -> TimeIndex:
+    """Index all runs of a daemon by their node and start, including those that were refused."""
+    return index_starts(run for run in read_runs(store) if run.role == role)
 
 
 index_messaging_runs = once(lambda store: RunIndex(list_started_runs(store, "messaging")))

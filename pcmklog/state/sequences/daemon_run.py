@@ -109,6 +109,12 @@ def read_runs(store: Store) -> tuple[DaemonRunRow, ...]:
     return tuple(map(DaemonRunRow._make, store.table("life")))
 
 
+@once
+def map_runs(store: Store) -> dict[int | None, DaemonRunRow]:
+    """Return the runs by their IDs."""
+    return {run.id: run for run in read_runs(store)}
+
+
 def parse_boot_duration(duration: str) -> float:
     """Return the seconds of a boot from systemd's `1min 2.5s (kernel) + 3s (userspace) = 1min 5.5s.` or `692ms`."""
     total = duration.rsplit("=", 1)[-1]

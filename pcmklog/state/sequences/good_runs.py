@@ -9,7 +9,7 @@ from pcmklog.common.windows import RETRY_GAP_S, ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.resources.operations import select_operations
-from pcmklog.state.sequences.daemon_run import OF_CHILDREN, DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import OF_CHILDREN, map_runs
 from pcmklog.state.sequences.record import BAD_OUTCOMES, FIRST_STARTS_S, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.store import Store, once
@@ -126,7 +126,7 @@ def list_good_sequences(store: Store) -> list[SequenceRecord]:
     """Return the good startups and shutdowns, and the first seconds of each Corosync that then ran alone."""
     good = [sequence for sequence in list_sequences(store) if is_good(store, sequence)]
     for startup in list_sequences(store):
-        run = _map_runs(store).get(startup.messaging)
+        run = map_runs(store).get(startup.messaging)
         is_alone = startup.kind == "startup" and not startup.has_pacemaker
         if is_alone and run and run.how == "stopped" and is_after(run.last, startup.began + SURVIVAL_S):
             good.append(startup._replace(ended=startup.began + GOOD_STARTUP_S))
@@ -134,17 +134,12 @@ def list_good_sequences(store: Store) -> list[SequenceRecord]:
 
 
 def _have_daemons_lasted(store: Store, startup: SequenceRecord) -> bool:
-    parent = _map_runs(store).get(startup.mcp or startup.messaging)
+    parent = map_runs(store).get(startup.mcp or startup.messaging)
     if parent is not None and parent.how == "failed":
         return False
     return not index_daemon_ends(store).has(
         startup.node, startup.began, min(startup.ended + GOOD_STARTUP_S, startup.latest)
     )
-
-
-@once
-def _map_runs(store: Store) -> dict[int | None, DaemonRunRow]:
-    return {run.id: run for run in read_runs(store)}
 
 
 @once
@@ -163,7 +158,7 @@ def list_good_corosync_starts(store: Store, node: str) -> Iterator[tuple[str, fl
     """Yield the node, the begin and the time of readiness of each start of Corosync that had its address at once."""
     down = TimeIndex(store.events("totem.interface_down", node=node))
     for startup in list_sequences(store):
-        run = _map_runs(store).get(startup.messaging)
+        run = map_runs(store).get(startup.messaging)
         if (startup.node, startup.kind) != (node, "startup") or run is None or run.began is None or run.ready is None:
             continue
         has_failed = any(failure.name == COROSYNC for failure in startup.failures)

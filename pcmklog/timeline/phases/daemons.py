@@ -9,7 +9,7 @@ from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.parsers.daemons import PACEMAKER_CHILDREN, get_family
 from pcmklog.state.nodes.ends.pauses import find_pauses
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRunRow, map_runs, read_runs
 from pcmklog.state.sequences.record import BAD_OUTCOMES, SequenceRecord, list_sequences
 from pcmklog.state.sequences.start_failure import PACEMAKER
 from pcmklog.store import Store, once
@@ -111,16 +111,11 @@ def find_pacemaker_start(store: Store, sequence: SequenceRecord) -> tuple[float,
     """Return the time and the line at which Pacemaker's part of a sequence began."""
     steps = (step for step in sequence.steps if "pacemaker" in (get_family(step.daemon), get_family(step.process)))
     starts: list[tuple[float, int | None]] = [(step.ts, step.event) for step in steps]
-    run = _map_runs(store).get(sequence.mcp)
+    run = map_runs(store).get(sequence.mcp)
     if run and run.began is not None and run.began >= sequence.began:  # some versions log no step of pacemakerd
         starts.append((run.began, run.began_event))
     first_event = sequence.steps[0].event if sequence.steps else None
     return min(starts, key=lambda start: start[0], default=(sequence.began, first_event))
-
-
-@once
-def _map_runs(store: Store) -> dict[int | None, DaemonRunRow]:
-    return {run.id: run for run in read_runs(store)}
 
 
 def _find_end(store: Store, run: DaemonRunRow) -> Entry | None:

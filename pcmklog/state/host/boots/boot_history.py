@@ -11,11 +11,12 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S, EARLY_BOOT_LINES_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, group_rows
+from pcmklog.database.rows import group_rows
 from pcmklog.model import DatedEvent
 from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, read_runs
+from pcmklog.state.nodes.run_index import index_starts_of
+from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration
 from pcmklog.store import Store, once
 
 KERNEL, JOURNAL, SYSLOG, SYSTEMD = "kernel.booted", "journal.started", "syslog.started", "system.booted"
@@ -41,7 +42,7 @@ def read_boot_history(store: Store) -> list[LoggedBoot]:
     """Return the boots of all nodes in order of time."""
     signs = [event for event in store.dated_events(KERNEL, JOURNAL, SYSLOG, SYSTEMD) if event.node]
     signs = [event for event in signs if event.kind != SYSTEMD or event.pid in (None, 1)]
-    starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
+    starts = index_starts_of(store, MESSAGING)
     boots = []
     for node, own in group_rows(signs, "node").items():
         confirmed = _list_confirmed_events(store, node, own)
