@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.rules.system._oops import find_oops_place
+from pcmklog.rules.system.sys960_kernel_crashed import find_oops_place
 
 
 def write_postmortem(folder, *lines):

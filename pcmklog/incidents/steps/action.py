@@ -13,13 +13,12 @@ from pcmklog.incidents.claims.observed import EndState, NodeEndState
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
 from pcmklog.model import AdviceStep, Finding
-from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents, list_signs
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.plan import Action, is_risky
 from pcmklog.rules.advice.render import render_for_finding, render_steps
 from pcmklog.rules.advice.runbook import NODE_RUNS, STARTS
-from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals

@@ -29,8 +29,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.circumstances import is_possible
-from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.final_state import FinalState, is_possible
 from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, Plan, is_risky, plan_actions
 from pcmklog.rules.engine import causes

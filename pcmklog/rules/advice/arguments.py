@@ -16,12 +16,14 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import CONTEXT_AFTER_S, CONTEXT_BEFORE_S
 from pcmklog.ingest.time.assumptions import format_command_date
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
-from pcmklog.model import Event, Finding
+from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.software.facts import find_software
+from pcmklog.rules.advice.guard import IN_CIB
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.devices import list_sbd_disks
 from pcmklog.state.nodes.run_index import find_running_pacemaker
+from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -332,3 +334,13 @@ TYPES: Mapping[str, ArgumentType] = {
     "unit": ArgumentType(r"[\w/\\][\w./:@\\-]*", is_quoted=True),  # systemd escapes a dash in a path as \x2d
 }
 """Arguments by the name of their placeholder; any other takes a plain name, from the `extra` of the finding."""
+
+
+def list_signs(arguments: Arguments) -> Iterator[str]:
+    """Yield the kinds of the cited log lines, and then what the cited listings say."""
+    yield from (f"event:{event.kind}" for event in arguments.events)
+    if lines := {proof for proof in arguments.finding.evidence if isinstance(proof, Line)}:
+        facts = list_status_facts(arguments.store)
+        yield from (f"listed:{fact.subject}:{fact.state}" for fact in facts if fact.proof in lines)
+        if not {line.source for line in lines}.isdisjoint(cib.source for cib in list_inputs(arguments.store)):
+            yield IN_CIB

@@ -6,9 +6,8 @@ from typing import Any
 
 from pcmklog.common import packaged
 from pcmklog.model import Goal
-from pcmklog.rules.advice.circumstances import is_possible
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
-from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.final_state import FinalState, is_possible
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.interruptions import Interruptions, forecast_runbook, map_hosts
 from pcmklog.rules.advice.passages import choose_passages

@@ -1,29 +1,43 @@
-"""The checks that runbooks name, against the state at the end of the logs.  hazards.toml has their words."""
+"""The checks that runbooks name, against the state at the end of the logs.  hazards.toml has their words.
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+Some situations have a runbook of their own, which lists the general ones under `replaces` and is tried when one of them
+is withheld.  `list_special_cases` chooses its form and fills its placeholders.  Its checks then decide as usual.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Goal
-from pcmklog.rules.advice.companions import QDEVICE
+from pcmklog.rules.advice.environment import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, list_untried
-from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB, load_runbooks
-from pcmklog.rules.advice.special_cases import find_replaced_primary, has_file_of_running_nodes, was_reset_by_fencing
+from pcmklog.rules.advice.runbook import (
+    FAILURE_CLEARED,
+    MISSING_DAEMONS,
+    PACEMAKER_RESTARTED,
+    REPLACES,
+    WITHOUT_CIB,
+    load_runbooks,
+)
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.hazards import DLM_AGENTS
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, list_provided, map_successors
 from pcmklog.state.procedures.unloaded_settings import UNKNOWN_SETTING
-from pcmklog.state.replication.copies import list_replicated
+from pcmklog.state.replication.copies import CopySet, list_replicated
 
 Announcement = Callable[[Goal, FinalState], Iterable[str]]
 
 RELOADABLE = compile_lazily(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
 STACK_UNITS = ("corosync", "pacemaker", "cman", "openais", "heartbeat", "sbd", "dlm")
+
+RESTORED_FILE, RESTORED_KEY = "file", "key"
+POSTGRESQL_ARGUMENTS = ("owner", "database port", "data folder", "lock file", "primary address", "replication user")
 
 
 def _are_all(goal: Goal, state: FinalState, *states: str) -> bool:
@@ -253,6 +267,116 @@ def needs_respawn(goal: Goal, state: FinalState) -> bool:
     return bool(state.get_environment(goal.node).satisfies(load_commands()["replace-pacemakerd"].default.when))
 
 
+def list_special_cases(goal: Goal, state: FinalState) -> Iterator[Goal]:
+    """Yield the goals of the runbooks that could take the place of a withheld one.  Each was tested for one node."""
+    if goal.name == FAILURE_CLEARED and not goal.nodes:
+        goal = goal._replace(nodes=tuple(_list_former_primaries(goal.get("resource"), state)))
+    if len(goal.nodes) != 1 or state.get_environment(goal.node).facts.get("stack") != "corosync":
+        return
+    for name, book in load_runbooks().items():
+        if goal.name in book.replaces:
+            values = (*goal.values, (REPLACES, goal.name))
+            yield _FITTERS[name](Goal(name, goal.nodes, values=values), state)
+
+
+def _list_former_primaries(resource: str, state: FinalState) -> Iterator[str]:
+    for hazard in state.select("copies"):
+        if hazard.copies and hazard.copies.resource == resource:
+            yield from (copy.node for copy in hazard.copies.rivals)
+
+
+def _fit_restored_files(goal: Goal, state: FinalState) -> Goal:
+    if state.nodes.get(goal.node) in WITHOUT_COROSYNC:
+        return goal._replace(form="start")
+    # Pacemaker records other node ids and names in its CIB, which raises the version of that CIB.
+    has_other_nodes = any(key.startswith("node ") and key.endswith(" nodeid") for key in state.unsettled)
+    if has_other_nodes or goal.node in state.ahead:
+        return goal._replace(form=WITHOUT_CIB)
+    return goal
+
+
+def _fit_dlm(goal: Goal, state: FinalState) -> Goal:
+    peer = next((node for node, own in state.nodes.items() if own == "member"), "")
+    return goal._replace(values=(*goal.values, ("peer", peer)))
+
+
+def _fit_former_primary(goal: Goal, state: FinalState) -> Goal:
+    copies = _find_replaced_primary(goal, state)
+    if copies is None:
+        return goal
+    values = {**copies.arguments, "resource": copies.resource, "primary": copies.writers[0].node}
+    form = "joined" if state.nodes.get(goal.node) == "member" else "default"
+    return goal._replace(form=form, values=(*goal.values, *values.items()))
+
+
+_FITTERS: Mapping[str, Callable[[Goal, FinalState], Goal]] = {
+    "node-rejoined": _fit_restored_files,
+    "node-runs-with-dlm": _fit_dlm,
+    "former-primary-rejoined": _fit_former_primary,
+}
+
+
+def _has_file_of_running_nodes(goal: Goal, state: FinalState) -> bool:
+    """Return whether a node will have the corosync.conf that all others run with, after the repair of its goal."""
+    others = [node for node in state.running if node != goal.node]
+    files = {config.file.node: config.file for config in state.configs if not config.is_cman}
+    source = goal.get("source") if goal.get("restored") == RESTORED_FILE else goal.node
+    if not others or not {source, *others} <= files.keys() or any(state.unloaded.get(node) for node in others):
+        return False
+    if goal.get("restored") == RESTORED_FILE and source not in others:
+        return False
+    restored = read_shared_settings(files[source])
+    names = {key.split()[1] for key in restored if key.startswith("node ")}
+    if len(names) < len(state.nodes) or files[source].get("totem.nodeid"):
+        return False
+    if any(_differ(read_shared_settings(file), restored) for node, file in files.items() if node != goal.node):
+        return False
+    return goal.get("restored") in (RESTORED_FILE, RESTORED_KEY)
+
+
+def _differ(one: SharedSettings, other: SharedSettings) -> bool:
+    return any(get_shared_value(one, key) != get_shared_value(other, key) for key in {*one, *other})
+
+
+def _was_reset_by_fencing(goal: Goal, state: FinalState) -> bool:
+    """Return whether one node was fenced and has lost its memory.  Fencing through the storage leaves it running."""
+    if len(goal.nodes) != 1 or goal.node not in state.fenced or _may_fence_only_storage(state):
+        return False
+    return state.nodes.get(goal.node) in ("down", "booted")
+
+
+def _may_fence_only_storage(state: FinalState) -> bool:
+    """Return whether a fence device may only cut a node off from its storage, which leaves the node running."""
+    resources = state.placement.cib.resources.values() if state.placement else ()
+    kinds = {resource.software.fencing.get("kind") for resource in resources if resource.is_fence_device}
+    return bool(state.unfencers) or "storage" in kinds
+
+
+def _find_replaced_primary(goal: Goal, state: FinalState) -> CopySet | None:
+    """Return the copies of a pgsql resource whose only doubtful copy is the fenced former primary of a goal."""
+    differing = [hazard.copies for hazard in state.select("copies")]
+    copies = differing[0] if len(differing) == 1 else None
+    if copies is None or state.placement is None or _may_fence_only_storage(state):
+        return None
+    if goal.get(REPLACES) == FAILURE_CLEARED:
+        has_rejoined = goal.node in state.fenced and state.nodes.get(goal.node) == "member"
+        if not has_rejoined or goal.get("resource") != copies.resource:
+            return None
+    elif not _was_reset_by_fencing(goal, state):
+        return None
+    resource = state.placement.cib.resources.get(copies.resource)
+    if (
+        resource is None
+        or resource.agent != "ocf:heartbeat:pgsql"
+        or not all(map(copies.arguments.get, POSTGRESQL_ARGUMENTS))
+    ):
+        return None
+    standings = {copy.node: copy.standing for copy in copies.copies if copy.standing != "secondary"}
+    if standings.pop(goal.node, None) != "former primary" or [*standings.values()] != ["primary"]:
+        return None
+    return copies if all(state.nodes.get(node) == "member" for node in standings) else None
+
+
 CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "always": lambda _goal, _state: True,
     "is-out": lambda goal, state: _are_all(goal, state, *WITHOUT_COROSYNC),
@@ -278,14 +402,14 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "files-can-be-reloaded": _has_fitting_files,
     "change-is-known": _is_change_known,
     "change-is-tested": _is_change_tested,
-    "gets-running-files": has_file_of_running_nodes,
+    "gets-running-files": _has_file_of_running_nodes,
     "runs-nothing": _runs_nothing,
     "waits-for-peers": lambda goal, state: not _can_act_alone(goal, state),
     "keeps-running-cib": _keeps_running_cib,
-    "was-reset-by-fencing": was_reset_by_fencing,
+    "was-reset-by-fencing": _was_reset_by_fencing,
     "cluster-runs-dlm": _does_cluster_run_dlm,
     "keeps-lockspaces": _keeps_lockspaces,
-    "is-replaced-primary": lambda goal, state: find_replaced_primary(goal, state) is not None,
+    "is-replaced-primary": lambda goal, state: _find_replaced_primary(goal, state) is not None,
     "all-nodes-run": _do_all_nodes_run,
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.find_harm_if_managed(state.placement, goal.get("resource")))

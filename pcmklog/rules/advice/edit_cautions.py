@@ -13,8 +13,7 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.edits import CLEAR_MOVES, SET_COROSYNC, UNKNOWN_EDIT, Edit, EditCautions, describe_without_cib
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.interruptions import map_hosts
-from pcmklog.rules.advice.preparations import describe_obstacles
-from pcmklog.rules.advice.resource_cautions import PLAIN, Reach, describe_reach
+from pcmklog.rules.advice.resource_cautions import PLAIN, Reach, describe_obstacles, describe_reach
 from pcmklog.state.placement.consequences import name_service
 from pcmklog.state.placement.edit_effects import Effects, predict_effects
 from pcmklog.state.placement.history import explain_cib

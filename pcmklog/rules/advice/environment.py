@@ -1,6 +1,7 @@
 """What decides how a command is typed on a node: its stack, its tools and their releases."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -9,11 +10,10 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.records import list_records
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.rules.advice.changes import forecast_edits
-from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.rules.advice.edits import Edit, Forecast
-from pcmklog.rules.advice.packaging import detect_packaging
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.config.properties import prove_fencing_disabled
+from pcmklog.state.host.boots.unit_names import CONTROLLED, NAMED_EVENTS, list_name_columns
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
 from pcmklog.state.status.software import map_shown_releases
 from pcmklog.store import Query, Store, once
@@ -76,6 +76,41 @@ NEW_PROPERTIES = Query(
 select 1 from setting where file = 'cib.xml' and path in ('property.fencing-enabled', 'property.fencing-timeout')
 """,
 )
+
+DISTRIBUTION_VERSIONS = {
+    "deb": compile_lazily(r"(?i)debian|ubuntu|\+deb\d|~bpo|-pve\d"),
+    "zypper": compile_lazily(r"(?i)suse|sles|-1[25]0\d{3}\."),
+    "rpm": compile_lazily(r"(?i)red ?hat|centos|rocky|alma|fedora|\.el\d|\.fc\d"),
+}
+"""What the versions of packages and the name of the distribution look like."""
+DISTRIBUTION_PATHS = {
+    "deb": compile_lazily(
+        r"\betc/default/(?:pacemaker|corosync|sbd)\b|\bvar/log/(?:apt/|dpkg\.log|auth\.log)|\blib/\w+-linux-gnu/"
+    ),
+    "zypper": compile_lazily(r"\bvar/log/zypp/"),
+    "rpm": compile_lazily(r"\bvar/log/(?:secure|yum\.log|dnf(?:\.rpm)?\.log)\b"),
+}
+"""The paths that only one family of distributions has."""
+NOT_ON_DEBIAN = compile_lazily(r"\betc/sysconfig/")
+
+QDEVICE = "corosync-qdevice"
+COMPANION_UNITS = (QDEVICE, "corosync-notifyd", "dlm")
+"""The units with `Requires=corosync.service`.  They do not count if they run as cluster resources."""
+CONFIGURED_QDEVICE = Query(
+    requires="setting:corosync.conf | setting:cmap",
+    sql="""
+select bool_or(path = 'quorum.device.model') as has_device from setting
+where file in ('corosync.conf', 'cmap') and starts_with(path, 'quorum.') having count(*) > 0
+""",
+)
+STARTED_UNITS = Query(
+    requires="unit.starting",
+    sql=f"select distinct unit from {NAMED_EVENTS} where kind = 'unit.starting' and not regexp_matches(text, ?)",  # noqa: S608
+)
+LOGGED_COMPANIONS = """
+select bool_or(starts_with(kind, 'qdevice.')) as qdevice, bool_or(daemon = 'clvmd' or contains(text, 'clvmd')) as clvmd
+from event
+"""
 
 
 @dataclass(frozen=True)
@@ -150,7 +185,7 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     releases = infer_shell_releases(low, high) | releases
     is_old = releases.get("corosync", ANY_RELEASE)[1] < (2,) or high < FIRST_WITH_SYSTEMD or _shows_old_system(store)
     init = {"init": "sysv", **({} if stack else {"sysv_stack": "unknown"})} if is_old else {}
-    companions = (("clvmd",) if has_clustered_lvm(store) else ()) if stack in CMAN else list_companion_units(store)
+    companions = (("clvmd",) if _has_clustered_lvm(store) else ()) if stack in CMAN else _list_companion_units(store)
     known = {"companions": "unknown" if companions is None else "some" if companions else "none"}
     nodes = frozenset(row.name for row in store.table("node"))
     facts = {**tools.facts, **init, **known, **base.facts}
@@ -213,7 +248,7 @@ def _detect_tools(store: Store) -> Environment:
     shells = _find_typed_shell(store) or used or releases.keys() & {"pcs", "crmsh"}
     return Environment({}, releases).with_facts(
         shell=_choose_shell(shells, store.cluster_shell),
-        packaging=detect_packaging(store, [row.version for row in packages]),
+        packaging=_detect_packaging(store, [row.version for row in packages]),
         property_names="new" if store.rows(NEW_PROPERTIES) else "old",
     )
 
@@ -257,3 +292,45 @@ def _describe_ranges(versions: str) -> str:
         f"{low} to {high.replace('.99.99', '.x')}" if high else f"{low} and later" if dash else low
         for low, dash, high in parts
     )
+
+
+def _detect_packaging(store: Store, package_versions: Iterable[str]) -> str | None:
+    """Return deb, rpm or zypper, or None if the bundle shows none of them or several.
+
+    Versions decide first.  Without them, the paths of the bundle's files and those in a log excerpt decide.
+    """
+    dc_versions = (row.value for row in store.settings("cib.xml", "property.dc-version"))
+    families = _match_families(DISTRIBUTION_VERSIONS, "\n".join((*package_versions, *dc_versions)))
+    if not families:
+        paths = "\n".join((*(row.path for row in store.sources), *(record.text for record in list_records(store))))
+        families = _match_families(DISTRIBUTION_PATHS, paths)
+        if "deb" in families and NOT_ON_DEBIAN.search(paths):
+            return None
+    return families[0] if len(families) == 1 else None
+
+
+def _match_families(signs: Mapping[str, re.Pattern[str]], text: str) -> list[str]:
+    return [family for family, sign in signs.items() if sign.search(text)]
+
+
+@once
+def _list_companion_units(store: Store) -> tuple[str, ...] | None:
+    """Return the systemd units that a node runs beside Corosync and Pacemaker, and that these do not start.
+
+    Return None if the bundle shows none, and lacks the configuration that would tell.
+    """
+    started = {row.unit for row in store.rows(STARTED_UNITS, *list_name_columns(store), CONTROLLED.pattern)}
+    seen = {unit for unit in COMPANION_UNITS if f"{unit}.service" in started}
+    if configured := store.one(CONFIGURED_QDEVICE):
+        seen = seen | {QDEVICE} if configured.has_device else seen - {QDEVICE}
+    elif store.rows(LOGGED_COMPANIONS)[0].qdevice:
+        seen.add(QDEVICE)
+    releases = (version_key(node.corosync) for node in store.table("node"))
+    is_older = () < max(releases, default=()) < (2, 4)  # corosync-qdevice came with 2.4.0
+    return tuple(unit for unit in COMPANION_UNITS if unit in seen) if seen or configured or is_older else None
+
+
+@once
+def _has_clustered_lvm(store: Store) -> bool:
+    """Return whether clvmd is seen; with CMAN its own init script starts it."""
+    return bool(store.rows(LOGGED_COMPANIONS)[0].clvmd)

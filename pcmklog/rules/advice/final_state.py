@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.model import AdviceStep, Event, Finding
+from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.fencing.agents import is_fence_device
@@ -25,6 +26,7 @@ from pcmklog.state.nodes.roster import (
     map_last_states,
 )
 from pcmklog.state.nodes.run_index import find_running_pacemaker
+from pcmklog.state.nodes.stacks import CMAN
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.procedures.unloaded_settings import map_unloaded_settings
@@ -33,7 +35,7 @@ from pcmklog.state.resources.outside.second_copies import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
 from pcmklog.state.sequences.daemon_run import MCP
-from pcmklog.state.unfencing import list_unfencers
+from pcmklog.state.unfencing import judge_unfencing, list_unfencers, uses_unfencing
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -222,3 +224,40 @@ def read_cib_state(placement: Placement) -> FinalState:
     """Return the state that a CIB without logs shows."""
     found = list_hazards_in_cib(placement)
     return FinalState(nodes=map_cib_states(placement), hazards=found, unseen=("partition",), placement=placement)
+
+
+def read_state(environment: Environment) -> FinalState:
+    """Return the final state of the cluster that an environment belongs to, as seen from that environment."""
+    cluster = environment.cluster
+    if cluster is None:
+        return FinalState(environment)
+    state = read_final_state(cluster) if isinstance(cluster, Store) else read_cib_state(cluster)
+    return replace(state, environment=environment)
+
+
+def is_possible(state: FinalState, circumstance: str) -> bool:
+    """Return whether a circumstance may apply to a cluster."""
+    if circumstance == "fencing":
+        return state.can_fence
+    if circumstance == "fence-device":
+        return not state.lacks_fence_device
+    if circumstance == "unfencing":
+        return _may_unfence(state)
+    if circumstance == "sbd":
+        return state.environment.facts.get("stack") not in CMAN or bool(state.select("sbd"))
+    return _may_have_services(state)
+
+
+def _may_unfence(state: FinalState) -> bool:
+    if isinstance(cluster := state.environment.cluster, Store):
+        return not judge_unfencing(cluster).is_no
+    return state.placement is None or uses_unfencing(state.placement.cib)
+
+
+def _may_have_services(state: FinalState) -> bool:
+    """Return whether a resource may hold an address, a process or data, which test agents such as Dummy do not."""
+    if state.placement is None:
+        return True
+    harmless = {agent for software in list_software() for agent in software.without_effect}
+    primitives = (own for own in state.placement.cib.resources.values() if own.kind == "primitive")
+    return any(not own.is_fence_device and own.agent_type not in harmless for own in primitives)

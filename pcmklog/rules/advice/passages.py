@@ -3,7 +3,7 @@
     [changes] Restart the node.[if-fencing] It can be fenced meanwhile.[else] Its services can run twice.[end]
 
 A passage is kept unless the input rules its circumstance out, so a manual page has all of them.
-circumstances.py decides that for a cluster.  Passages cannot be nested, and contain no commands on their own lines.
+final_state.py decides that for a cluster.  Passages cannot be nested, and contain no commands on their own lines.
 """
 
 import re

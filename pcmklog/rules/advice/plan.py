@@ -28,6 +28,8 @@ from pcmklog.rules.advice.recovery import (
     identify_goal,
     is_withheld_by,
     merge_goals,
+    write_decisions,
+    write_withheld,
 )
 from pcmklog.rules.advice.render import fill_text, state_goals
 from pcmklog.rules.advice.runbook import (
@@ -39,7 +41,6 @@ from pcmklog.rules.advice.runbook import (
     load_runbooks,
 )
 from pcmklog.rules.advice.table import load_commands
-from pcmklog.rules.advice.withheld_steps import write_decisions, write_withheld
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC

@@ -1,4 +1,4 @@
-"""Decide for each goal whether its runbook is given, and write it."""
+"""Decide for each goal whether its runbook is given, and write either the runbook or the steps that replace it."""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -6,17 +6,23 @@ from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Goal
 from pcmklog.rules.advice.cautions import Cautions, choose_wording
-from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
+from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, list_special_cases, needs_respawn
 from pcmklog.rules.advice.edits import ANNOUNCED
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import CAUTION, continue_sentence
-from pcmklog.rules.advice.hazard_steps import load_words, render_template
+from pcmklog.rules.advice.hazard_steps import (
+    find_guide,
+    get_entry,
+    load_words,
+    render_template,
+    write_condition,
+    write_decision,
+)
 from pcmklog.rules.advice.interruptions import map_hosts
 from pcmklog.rules.advice.premises import describe_urgency
-from pcmklog.rules.advice.preparations import list_preparations
-from pcmklog.rules.advice.render import HOSTS_NOTHING, RUNS_NOTHING, fill_text, list_values
-from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
+from pcmklog.rules.advice.render import HOSTS_NOTHING, RUNS_NOTHING, fill_text, list_values, write_instruction
+from pcmklog.rules.advice.resource_cautions import describe_runbook, list_preparations, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MAINTENANCE_ENDED,
@@ -31,7 +37,6 @@ from pcmklog.rules.advice.runbook import (
     WITHOUT_CIB,
     load_runbooks,
 )
-from pcmklog.rules.advice.special_cases import list_special_cases
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.state.placement.consequences import find_harm_if_managed
@@ -346,3 +351,62 @@ def join_clauses(clauses: Iterable[str], conjunction: str) -> str:
     """Return some clauses as one, each of them once."""
     *first, last = dict.fromkeys(clauses)
     return f"{', '.join(first)}, {conjunction} {last}" if first else last
+
+
+def write_decisions(warned: Iterable[Hazard], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield the decisions that end the hazards of which the plan has warned."""
+    for hazard in warned:
+        if decision := write_decision(hazard, state):
+            yield AdviceStep(decision, effect="reads")
+
+
+def write_withheld(withheld: Sequence[Ruling], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield a step for each withheld goal."""
+    for ruling in _sort_by_waits(withheld, state):
+        yield AdviceStep(_write_goal(ruling, state), effect="reads")
+
+
+def _sort_by_waits(withheld: Sequence[Ruling], state: FinalState) -> Iterator[Ruling]:
+    """Yield the rulings in their order, except that none comes before the one whose result it waits for."""
+    left = [*withheld]
+    while left:
+        ready = (own for own in left if not any(_waits_for(own, other, state) for other in left if other is not own))
+        first = next(ready, left[0])
+        left.remove(first)
+        yield first
+
+
+def _waits_for(ruling: Ruling, other: Ruling, state: FinalState) -> bool:
+    """Return whether a goal waits for the end of a hazard that another goal ends.  With `until_for`, it does not."""
+    ended = load_runbooks()[other.goal.name].ends
+    hazards = (hazard for hazard in ruling.hazards if hazard.kind in ended and hazard not in other.hazards)
+    return any(ruling.goal.name not in get_entry(hazard, state).until_for for hazard in hazards)
+
+
+def _write_goal(ruling: Ruling, state: FinalState) -> str:
+    if ruling.is_refused:
+        return ruling.reason
+    words, goal = load_words().withheld, ruling.goal
+    conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
+    wait = fill_placeholders(words["until"], {"conditions": join_clauses(conditions, "and")}) if conditions else ""
+    if other := _write_for_other_manager(goal, state):
+        return f"{wait} {other}".lstrip()
+    instruction = write_instruction(goal, follows_condition=bool(wait))
+    if wait:
+        sentences = [ruling.reason, *describe_runbook(goal, state), wait, continue_sentence("After that,", instruction)]
+    else:
+        sentences = [*describe_runbook(goal, state), instruction, ruling.reason]
+    sentences.append(describe_urgency(goal))
+    guides = [guide for hazard in ruling.hazards if (guide := find_guide(hazard, state))]
+    pages = " and ".join(f"`pcmklog explain {name}`" for name in dict.fromkeys(guides or [goal.name]))
+    sentences.append(fill_placeholders(words["guides" if guides else "runbooks"], {"pages": pages}))
+    return " ".join(filter(None, sentences))
+
+
+def _write_for_other_manager(goal: Goal, state: FinalState) -> str:
+    """Return the step that replaces a cleanup if Pacemaker does not manage the services; otherwise nothing."""
+    sentence = load_words().other_manager.get(state.environment.facts.get("manager", ""))
+    if goal.name != FAILURE_CLEARED or sentence is None:
+        return ""
+    step = fill_text(sentence, list_values(goal).get)
+    return continue_sentence(f"{when},", step) if (when := goal.get("when")) else step

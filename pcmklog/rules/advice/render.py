@@ -37,9 +37,10 @@ from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import AdviceStep, Goal, PcmklogError, Premise
-from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
+from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, list_signs, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, EditCautions, Forecast, Lookup
 from pcmklog.rules.advice.environment import Environment, detect_environment
+from pcmklog.rules.advice.final_state import is_possible, read_state
 from pcmklog.rules.advice.guard import (
     CAUTION,
     HARMLESS,
@@ -57,7 +58,6 @@ from pcmklog.rules.advice.guard import (
 )
 from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.runbook import load_runbooks
-from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.step_draft import StepDraft
 from pcmklog.rules.advice.step_guard import StepGuard
 from pcmklog.rules.advice.table import FAILED_STOP, WORKING_FENCING, Choice, Spelling, find_by_spelling, load_commands
@@ -374,8 +374,6 @@ class _Renderer:
         return tuple(Premise(name, tuple(_split_nodes(self.lookup("node")))) for name in list_premises(text))
 
     def _is_possible(self, circumstance: str) -> bool:
-        from pcmklog.rules.advice.circumstances import is_possible, read_state  # noqa: PLC0415 - few steps need it
-
         return is_possible(read_state(self.environment), circumstance)
 
     def _replace_if_harmful(self, text: str) -> str:

@@ -15,17 +15,17 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, STACK_UNITS
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
-from pcmklog.rules.advice.preparations import describe_obstacles, describe_start_obstacles
 from pcmklog.rules.advice.resource_cautions import (
     Reach,
+    describe_obstacles,
     describe_reach,
     describe_runbook,
+    describe_start_obstacles,
     fences_after_stop,
     find_placement_reach,
 )
 from pcmklog.rules.advice.runbook import NODE_RUNS
-from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
-from pcmklog.rules.checks.quorum import keeps_quorum
+from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys, keeps_quorum
 from pcmklog.rules.checks.setup import Setup, UndecidedError
 from pcmklog.state.divergence.jobs import find_last_blocker
 from pcmklog.state.host.boots.unit_hosts import list_unit_hosts

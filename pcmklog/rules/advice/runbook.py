@@ -18,7 +18,7 @@ A file of `runbooks/` is named after its goal, and has these keys:
     announces    what else it may bring about, see conditions.py
     power        the step before any other on a node that may be off
     check        a step that only reads, and comes before all repairs
-    replaces     the runbooks in whose place it is tried when they are withheld, see special_cases.py
+    replaces     the runbooks in whose place it is tried when they are withheld, see conditions.py
     settings     patterns for the settings of corosync.conf whose change it was tested with
 """
 

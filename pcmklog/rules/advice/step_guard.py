@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.rules.advice.edits import ANNOUNCED, Assessment, Edit, EditCautions, Lookup, describe_without_cib
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.guard import list_command_risks, list_marks, load_risks
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.host.boots.unit_hosts import is_disabled_on_any_node
@@ -62,8 +63,6 @@ class StepGuard(NamedTuple):
         """Return whether the cluster is known to be stopped on a node, or Pacemaker is and has left no resource."""
         if node is None or not isinstance(self.cluster, Store):
             return False
-        from pcmklog.rules.advice.final_state import read_final_state  # noqa: PLC0415 - few commands ask
-
         state = read_final_state(self.cluster)
         is_vacant = state.nodes.get(node) == "no pacemaker" and not state.may_host([node])
         return is_vacant or is_cluster_stopped(self.cluster, node)

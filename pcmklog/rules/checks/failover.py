@@ -3,8 +3,7 @@
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
-from pcmklog.rules.checks.fenceable import Answer, judge_fencing
-from pcmklog.rules.checks.quorum import keeps_quorum
+from pcmklog.rules.checks.fenceable import Answer, judge_fencing, keeps_quorum
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.placement.explain import Placement, Reason
 from pcmklog.state.resources.blocked import list_blocked

@@ -10,7 +10,6 @@ from typing import Literal, NamedTuple
 from pcmklog.parsers.cib.model import Cib
 from pcmklog.rules.checks.faults import Fault
 from pcmklog.rules.checks.fence_devices import SWITCHING, Device, Level
-from pcmklog.rules.checks.quorum import is_two_node, keeps_quorum
 from pcmklog.rules.checks.setup import Setup, UndecidedError
 from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.words import listing
@@ -230,3 +229,21 @@ def _join(answers: Iterable[Answer]) -> Answer:
         ids=tuple(dict.fromkeys(name for answer in (first, *others) for name in answer.ids)),
         faults=tuple(fault for answer in (first, *others) for fault in answer.faults),
     )
+
+
+def keeps_quorum(setup: Setup, left: Collection[str]) -> bool | None:
+    """Return whether the nodes that are left have quorum; None without the votequorum settings that say so."""
+    try:
+        config = setup.corosync
+    except UndecidedError:
+        return None
+    if not config.file.get("quorum.provider"):
+        return None
+    members = [name if config.find_node(name) else setup.cib.nodes[name].id for name in left]
+    is_voting = not (config.has_device and any(fault.kind == "quorum device" for fault in setup.faults))
+    return config.has_quorum(members, size=len(setup.cluster_nodes), has_device_vote=is_voting).is_quorate
+
+
+def is_two_node(setup: Setup) -> bool:
+    """Return whether corosync.conf sets two_node."""
+    return setup.corosync.is_on("two_node")

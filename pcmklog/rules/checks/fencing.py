@@ -2,12 +2,16 @@
 
 from collections import defaultdict
 
-from pcmklog.rules.checks.cman import check_cman_fencing
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.rules.checks.faults import Fault
 from pcmklog.rules.checks.fence_devices import Device, has_watchdog_fencing
-from pcmklog.rules.checks.fenceable import Answer, judge_fencing
-from pcmklog.rules.checks.quorum import is_two_node
-from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError, locate_row
+from pcmklog.rules.checks.fenceable import Answer, is_two_node, judge_fencing
+from pcmklog.rules.checks.setup import CMAN_NODE, Setup, Trap, Traps, UndecidedError, locate_row
+from pcmklog.store import Row
+from pcmklog.words import listing
+
+DEFINED = compile_lazily(r"cluster\.fencedevices\.fencedevice\[\d+\]\.name")
+USED = compile_lazily(r"(?P<method>(?P<node>.+)\.fence\.method\[\d+\])\.device\[\d+\]\.name")
 
 
 def check_fencing_enabled(setup: Setup) -> Traps:
@@ -34,7 +38,7 @@ def check_fence_targets(setup: Setup) -> Traps:
     """Find the nodes that the others could not fence, if all of them were up."""
     faults = [one for one in (*setup.faults, *setup.minor_faults) if one.kind != "quorum device"]
     if setup.placement is None and (setup.has_rgmanager or any(not one.is_minor for one in faults)):
-        configured = check_cman_fencing(setup) if setup.has_rgmanager else []
+        configured = _check_cman_fencing(setup) if setup.has_rgmanager else []
         return configured + [_report_fault(one, is_remark=one.is_minor) for one in faults]
     if not setup.cib.is_fencing_enabled or not _has_device(setup):
         return None
@@ -134,3 +138,29 @@ def _sort_by_delay(node: str, answer: Answer) -> dict[int | None, list[tuple[Dev
         is_open = any(one.kind == "test" for one in way) or any(delay.is_random for delay in delays)
         found[None if is_open else sum(delay.fixed_s for delay in delays)].append(way)
     return found
+
+
+def _check_cman_fencing(setup: Setup) -> list[Trap]:
+    """Find the nodes without a fence method whose devices are all defined; one that has another gets a remark."""
+    rows = setup.cluster_conf
+    if any(error.source == rows[0].source for error in setup.store.table("config_error")):
+        raise UndecidedError("cluster.conf cannot be read to its end")
+    defined = {row.value for row in rows if DEFINED.fullmatch(row.path)}
+    methods: dict[str, dict[str, list[Row]]] = defaultdict(lambda: defaultdict(list))
+    for row in rows:
+        if used := USED.fullmatch(row.path):
+            methods[used["node"]][used["method"]].append(row)
+    traps = []
+    for node in (row for row in rows if CMAN_NODE.fullmatch(row.path)):
+        own = methods[node.path.removesuffix(".name")].values()
+        undefined = [device for method in own for device in method if device.value not in defined]
+        values = {"node": node.value}
+        if not own:
+            text = f"{node.value} cannot be fenced: it has no fence method with a device."
+            traps.append(Trap(text, locate_row(node), values=values, cause="no method"))
+        elif undefined:
+            has_other = any(all(device.value in defined for device in method) for method in own)
+            lead = f"A fence method of {node.value} fails" if has_other else f"{node.value} cannot be fenced"
+            text = f"{lead}: cluster.conf does not define {listing(dict.fromkeys(one.value for one in undefined))}."
+            traps.append(Trap(text, locate_row(undefined[0]), values=values, cause="undefined", is_remark=has_other))
+    return traps

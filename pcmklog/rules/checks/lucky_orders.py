@@ -5,24 +5,26 @@ what it names.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.common.windows import QUIET_MARGIN_S, SAME_MOMENT_S
 from pcmklog.parsers.cib.model import Resource
-from pcmklog.parsers.inventory.unit_properties import name_mount
+from pcmklog.parsers.inventory.unit_properties import UNIT_NAME, name_mount
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
-from pcmklog.rules.checks.missed_orders import list_missed_orders
 from pcmklog.rules.checks.orders import list_named_things
-from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
-from pcmklog.rules.checks.start_programs import find_start_programs
+from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_names import describe_unit
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.placement.needs import list_provided
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.sequences.units import identify_unit
@@ -38,6 +40,8 @@ SOCKET = compile_lazily(r"/run/([\w-]+)(?:/[\w./-]{0,100})?\.sock(?:et)?\b")
 UNIT = compile_lazily(r"(?<![\w.-])([\w-]+)\.service\b")
 Span = tuple[float, float] | None
 
+STARTS = 2  # one may be chance
+
 
 class Race(NamedTuple):
     """A step of a unit that was not kept apart from Pacemaker's, and the clause that says so."""
@@ -48,7 +52,7 @@ class Race(NamedTuple):
 
 def check_lucky_orders(setup: Setup) -> Traps:
     """Find the units that were missed in a reboot, and those in use and the network where they raced with the stack."""
-    store, traps = setup.store, {("", unit): trap for unit, trap in list_missed_orders(setup)}
+    store, traps = setup.store, {("", unit): trap for unit, trap in _list_missed_orders(setup)}
     boots = {node: find_last_boot(store, node) for node in setup.node_names}
     for node, boot in boots.items():
         if boot and (trap := _find_late_link(store, node, boot)):
@@ -107,7 +111,7 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
         if (race := races[name]) and not _is_settled(store, race.step, name):
             yield resource, f"{resource.id} refers to {describe_unit(race.step.name)} in {parameter}", race
     for resource in setup.primitives if units and others and any(spans) else ():
-        for name in sorted(find_start_programs(store, changes, units.get(resource.id, ()))):
+        for name in sorted(_find_start_programs(store, changes, units.get(resource.id, ()))):
             race = _find_race_of(name, others, pacemaker, spans)
             if race and not _is_settled(store, race.step, name):
                 unit = describe_unit(race.step.name)
@@ -189,3 +193,74 @@ def find_race(
 
 def _find_step(changes: Sequence[UnitChange], span: Span, *actions: str) -> UnitChange | None:
     return next((one for one in changes if span and span[0] <= one.ts <= span[1] and one.action in actions), None)
+
+
+def _find_start_programs(store: Store, changes: Sequence[UnitChange], units: Collection[str]) -> set[str]:
+    """Return the programs that logged in each of the last starts of these units among the changes of one node."""
+    starts = [*_list_starts(changes, units)][-STARTS:]
+    if len(starts) < STARTS:
+        return set()
+    return set.intersection(*(_list_programs(store, *start) for start in starts))
+
+
+def _list_starts(changes: Sequence[UnitChange], units: Collection[str]) -> Iterator[tuple[str, float, float]]:
+    """Yield node, begin and end of each start by the cluster that succeeded."""
+    own = [one for one in changes if one.unit in units and one.is_controlled]
+    for first, second in pairwise(own):
+        if (first.action, second.action) == ("starting", "started"):
+            yield first.node, first.ts, second.ts
+
+
+def _list_programs(store: Store, node: str, began: float, ended: float) -> set[str]:
+    lines = read_lines(store, node, began - QUIET_MARGIN_S, ended + QUIET_MARGIN_S)
+    outside = {one.program for one in lines if not began <= one.ts <= ended}
+    return {one.program for one in lines if one.program} - outside
+
+
+def _list_missed_orders(setup: Setup) -> Iterator[tuple[str, Trap]]:
+    """Yield the units of the last such faults with their traps, unless a drop-in or the cluster now orders them."""
+    store = setup.store
+    last = {(one.unit, one.resource): one for one in sorted(setup.missed_orders, key=lambda one: one.ts)}
+    managed = {unit for units in map_units(store).values() for unit in units} if last else set()
+    for one in last.values():
+        is_removed = setup.placement and not one.is_of_corosync and one.resource not in setup.cib.resources
+        later = COROSYNC if one.is_of_corosync else PACEMAKER
+        if not (is_removed or one.unit in managed or is_ordered(store, one.node, one.unit, later)):
+            trap = _make_trap(one, has_held=_has_held_since(store, one))
+            yield one.unit, avoid_cycle(store, trap, one.node, one.unit, later)
+
+
+def _make_trap(missed: MissedOrder, *, has_held: bool) -> Trap:
+    what = "was ready too late" if missed.phase == "boot" else "was stopped too early"
+    needs = "needs" if missed.is_proven else "may need"
+    outlook = (
+        f"The last {missed.phase} had the right order, but the bundle shows no drop-in that enforces it."
+        if has_held
+        else "The bundle shows no drop-in that orders the two, so the next reboot may fail in the same way."
+    )
+    text = (
+        f"{missed.resource} {needs} {describe_unit(missed.unit)}, which {what} in a {missed.phase} of {missed.node} "
+        f"({day(missed.ts)} {clock(missed.ts)}). {outlook}"
+    )
+    values = {"unit": missed.unit if UNIT_NAME.fullmatch(missed.unit) else "", "resource": missed.resource}
+    ids, cause = ((), "corosync") if missed.is_of_corosync else ((missed.resource,), "")
+    return Trap(text, missed.proofs, ids, values, cause=cause, is_remark=has_held or not missed.is_proven)
+
+
+def _has_held_since(store: Store, missed: MissedOrder) -> bool:
+    """Return whether the node's last boot, or last shutdown, came after the fault and had the right order."""
+    daemon = "Corosync" if missed.is_of_corosync else "Pacemaker"
+    failed = find_phase(store, missed.node, missed.ts)
+    changes = read_unit_changes(store, missed.node, failed.until if failed else missed.ts, inf)
+    action = "started" if missed.phase == "boot" else "stopping"
+    times = (one.ts for one in reversed(changes) if one.action == action and identify_unit(one.name) == daemon)
+    phases = (find_phase(store, missed.node, ts) for ts in times)
+    phase = next((one for one in phases if one and one.kind == missed.phase and one != failed), None)
+    jobs = read_unit_jobs(store, phase) if phase else []
+    needed = next((one for one in jobs if one.key == missed.unit), None)
+    stack = next((one for one in jobs if identify_unit(one.key) == daemon), None)
+    return bool(needed and stack and _is_in_order(needed, stack, missed.phase))
+
+
+def _is_in_order(needed: UnitJob, stack: UnitJob, phase: str) -> bool:
+    return needed.done <= stack.began if phase == "boot" else stack.done <= needed.began

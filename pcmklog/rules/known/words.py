@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 
 from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, list_marks, write_plain_step
+from pcmklog.rules.advice.next_step import RUN_COMMAND_ON
 from pcmklog.rules.advice.render import fill_command
-from pcmklog.rules.advice.summaries import RUN_COMMAND_ON
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
 from pcmklog.words import NOBODY, fill_placeholders, full_stop

@@ -24,11 +24,10 @@ from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import unknown_first
-from pcmklog.common.windows import LEAD_UP_S
+from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
@@ -72,6 +71,8 @@ LAYER = compile_lazily("corosync|cman", re.IGNORECASE)
 NO_LISTENER = compile_lazily(r"(?i)library|try.again|^[26]$")
 LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 
+PMXCFS_WAIT_S = 20.0  # pmxcfs starts before Corosync, ends after it, and tries again every few seconds
+
 
 @rule(
     "ORD103",
@@ -87,7 +88,7 @@ LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 )
 def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
     """Report starts of pacemakerd, or of Proxmox VE's cluster file system, while Corosync or CMAN was not running."""
-    yield from find_waits_for_corosync(store)
+    yield from _find_waits_for_corosync(store)
     for group in _episodes(store):
         found = _waited(store, group)
         if found is not None:
@@ -236,3 +237,18 @@ def _waited(store: Store, group: list[DatedEvent]) -> Finding | None:
         variant=variant,
         extra={"layer": _name_layer(store, node)},
     )
+
+
+def _find_waits_for_corosync(store: Store) -> Iterator[Finding]:
+    """Return the times in which pmxcfs could not connect to Corosync."""
+    for node, tries in split_episodes(store, store.events("pmxcfs.no_messaging"), EPISODE_GAP_S):
+        first, last = tries[0].ts, tries[-1].ts
+        if last - first >= PMXCFS_WAIT_S:
+            yield Finding(
+                node,
+                f"Corosync did not run on {node} from {clock(first)} for at least {duration(last - first)}: "
+                "its cluster file system was cut off.",
+                at=first,
+                until=last,
+                evidence=tuple(event.id for event in tries[:12]),
+            )

@@ -25,18 +25,20 @@ the other nodes.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
 from pcmklog.common.windows import EPISODE_GAP_S
+from pcmklog.detectors.status import FIRST, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.rules.ordering._not_joined import detect_not_joined
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.start_failure import UNDATED, FailedStart, FailureKind
 from pcmklog.state.sequences.units import find_unit_failures
+from pcmklog.state.status.status_facts import group_by_snapshot, has_dated_logs
 from pcmklog.store import Store
 from pcmklog.words import begin_sentence, clock, duration, fill_placeholders, times
 
@@ -62,6 +64,8 @@ REASONS = {
     FailureKind.STAYED_STARTING: ("<subject> stayed in S_STARTING for <wait>", "no-dc"),
 }
 """The wording and the variant for each kind of failure that this rule reports."""
+
+ABSENT = ("offline", "unclean")
 
 
 @rule(
@@ -120,4 +124,22 @@ def _report_episode(starts: list[FailedStart]) -> Finding:
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report systemd units that could not be started, or timed out, and a Pacemaker that has not joined."""
     yield from detect_failed_units(store, "not-started")
-    yield from detect_not_joined(store)
+    yield from _detect_not_joined(store)
+
+
+def _detect_not_joined(store: Store) -> Iterator[Candidate]:
+    """Yield a candidate for each such status; where the bundle has logs, they show whether it lasted."""
+    for facts in group_by_snapshot(store):
+        no_dc = next((fact for fact in facts if (fact.subject, fact.state) == ("quorum", "no DC")), None)
+        nodes = [fact for fact in facts if fact.subject == "node"]
+        if (
+            no_dc
+            and nodes
+            and all(one.state in ABSENT and not one.says_online for one in nodes)
+            and not has_dated_logs(store)
+        ):
+            on = f" on {no_dc.host}" if no_dc.host else ""
+            what = f"Pacemaker is running{on} but has not joined: it saw no DC and no node online"
+            finding = status_finding(no_dc, no_dc.host, what, variant="not-joined", severity="warning")
+            finding = replace(finding, nodes=tuple(dict.fromkeys((*finding.nodes, *(one.name for one in nodes)))))
+            yield status_candidate(store, no_dc, finding, stage=FIRST)

@@ -25,20 +25,21 @@ otherwise the network, sbd or a file system.
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.common.times import keep_dated_events
-from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S, ROUNDING_S
+from pcmklog.common.times import is_after, keep_dated_events
+from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S, ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.near import has_time_between, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import DatedEvent, Event, Finding
+from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.rules.ordering._masked import report_masked_units
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.divergence.jobs import find_blocker
-from pcmklog.state.nodes.run_index import index_starts, list_started_runs
+from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.nodes.run_index import find_last_run, index_starts, list_started_runs
+from pcmklog.state.nodes.switched_off import ROLES, SwitchOff, list_switch_offs
 from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -50,6 +51,8 @@ where kind in ('unit.start_failed', 'unit.failed', 'unit.timed_out', 'unit.main_
   'unit.job_failed', 'corosync.config_error', 'corosync.start_failed', 'corosync.failed', 'sbd.start_failed')
 """
 _failures = index_by_time(FAILURES)
+
+VERBS, OBJECTS = {"start", "restart"}, {"cluster", "pacemaker"}
 
 
 @rule(
@@ -77,7 +80,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
             known.append([event])
     for (node, name), known in groups.items():
         yield from (_finding(store, node, name, group) for group in known)
-    yield from report_masked_units(store)
+    yield from _report_masked_units(store)
     told = {node for node, _ in groups}
     for node, group in split_episodes(store, store.events(*REFUSED), EPISODE_GAP_S):
         if node not in told:
@@ -140,3 +143,38 @@ def _finding(store: Store, node: str, name: str, group: list[DatedEvent]) -> Fin
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report systemd units that were not started because a unit that they require failed."""
     return detect_failed_units(store, "blocked")
+
+
+def _report_masked_units(store: Store) -> Iterator[Finding]:
+    """Report the first boot or typed start that met a mask; a Corosync that then started alone is left to ORD104."""
+    for mask in list_switch_offs(store, "masked"):
+        node, unit = mask.change.node or "", mask.change.target
+        if (attempt := min(_list_attempts(store, mask), key=lambda attempt: attempt[0], default=None)) is None:
+            continue
+        at, occasion, proof = attempt
+        corosync = find_last_run(store, node, "messaging", at + SAME_MOMENT_S)
+        if corosync and is_after(corosync.began, mask.change.ts):
+            continue
+        yield Finding(
+            node,
+            f"The cluster could not start on {node} at {occasion}{clock(at)}, "
+            f"because {unit}.service had been masked at {clock(mask.change.ts)}.",
+            at=at,
+            evidence=(mask.change.activity.proof, proof),
+            variant="unit-masked" if min(mask.undone, mask.started) == inf else "unit-unmasked",
+            extra={"unit": unit},
+        )
+
+
+def _list_attempts(store: Store, mask: SwitchOff) -> Iterator[tuple[float, str, int | Line]]:
+    """Yield the starts while the daemon was down; a boot under a mask that was lifted afterwards is planned work."""
+    change, until = mask.change, min(mask.undone, mask.started - SAME_MOMENT_S)
+    for boot in store.events("system.booted", node=change.node) if until == inf else ():
+        if boot.ts and boot.ts > change.ts and boot.pid in (None, 1):
+            yield boot.ts, "its boot at ", boot.id
+    for act in read_activities(store, change.ts, until):
+        words = {word.removesuffix(".service") for word in act.subject.split()}
+        if (act.node, act.kind) == (change.node, "command") and words & VERBS and words & {*OBJECTS, change.target}:
+            run = find_last_run(store, act.node or "", ROLES[change.target], act.ts)
+            if run and run.ended is not None and run.ended <= act.ts:
+                yield act.ts, "", act.proof

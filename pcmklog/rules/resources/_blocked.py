@@ -1,21 +1,24 @@
-"""The findings of RSC810 that rest on the CIB: no place left for a service, or a death that went unseen."""
+"""Build the findings of RSC810: services that had no node to run on, or whose death went unnoticed."""
 
 from collections.abc import Collection, Iterator, Sequence
 from datetime import UTC, datetime
 from math import ceil, inf
 from typing import TYPE_CHECKING
 
-from pcmklog.common.windows import MONITOR_DELAY_S, SAME_MOMENT_S
+from pcmklog.common.windows import LEFT_DOWN_S, MONITOR_DELAY_S, SAME_MOMENT_S
 from pcmklog.model import Finding, Line
+from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.blocked import DISPLACED, Blockage, list_left_stopped, was_lost
+from pcmklog.state.resources.cluster_stops import DEFAULTS, VARIANT, ClusterSetting, ClusterStop, find_set_id
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
 from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths, list_abandoned_units
+from pcmklog.state.resources.stranded import Obstacle, Stranding, Trigger
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, list_first, listing
 
@@ -43,6 +46,22 @@ PHRASES = {
 """Completes "because of ..." for each kind of root reason, the most telling first."""
 OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
+
+TRIGGERS: dict[Trigger, str] = {"shutdown": "Pacemaker was shut down on {node}", "standby": "{node} was put in standby"}
+OBSTACLES: dict[Obstacle, str] = {
+    "no corosync": "the cluster was not started on {nodes} after the boot",
+    "no pacemaker": "Pacemaker was not started on {nodes}",
+    "pacemaker stopped": "Pacemaker had been stopped on {nodes}",
+    "unknown": "{nodes} did not take over",
+}
+ADVICE_VARIANTS = {
+    "no corosync": "spare-without-cluster",
+    "no pacemaker": "spare-without-pacemaker",
+    "pacemaker stopped": "spare-without-pacemaker",
+    "unknown": "spare-idle",
+    "shutdown": "source-shut-down",
+    "standby": "source-in-standby",
+}
 
 
 def rank_roots(blockage: Blockage) -> list[Reason]:
@@ -213,3 +232,61 @@ def _was_noticed(store: Store, death: UnitDeath) -> bool:
     place = death.resource, death.failed.node
     own = (one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == place)
     return any(abs((one.ts or inf) - death.failed.ts) <= MONITOR_DELAY_S for one in own)
+
+
+def report_stranding(stranding: Stranding) -> Finding:
+    """Return the finding, with the steps that give the services a node."""
+    first = stranding.outages[0]
+    resources = tuple(dict.fromkeys(row.resource for row in stranding.outages))
+    moved = {row.resource for row in stranding.outages if (row.ended or inf) - row.began < LEFT_DOWN_S}
+    left = [name for name in resources if stranding.until or name not in moved]
+    nodes = {kind: [one.node for one in stranding.spares if one.obstacle == kind] for kind in OBSTACLES}
+    obstacles = [OBSTACLES[kind].format(nodes=listing(own)) for kind, own in nodes.items() if own]
+    spare = min(stranding.spares, key=lambda one: [*OBSTACLES].index(one.obstacle))
+    proofs = (first.began_event, stranding.event, *(one.event for one in stranding.spares))
+    return Finding(
+        first.source,
+        f"{list_first(left, NAMED)} had no node to run on at {clock(first.began)}. "
+        f"{TRIGGERS[stranding.trigger].format(node=first.source)}, and {', and '.join(obstacles)}.",
+        at=first.began,
+        until=stranding.until,
+        evidence=tuple(event for event in proofs if event is not None),
+        nodes=(first.source, *(one.node for one in stranding.spares)),
+        advice=_advise_on_stranding(stranding, spare.obstacle),
+        extra={"resource": resources[0], "spare": spare.node},
+        resources=resources,
+        variant="stranded",
+    )
+
+
+def _advise_on_stranding(stranding: Stranding, obstacle: Obstacle) -> str:
+    if stranding.until:
+        return get_advice("RSC810", "stranding-ended")
+    return "\n".join(get_advice("RSC810", ADVICE_VARIANTS[reason]) for reason in (obstacle, stranding.trigger))
+
+
+def _describe_setting(setting: ClusterSetting) -> str:
+    """Return a setting as a noun phrase, such as "the resource default target-role=Stopped"."""
+    section = "resource default" if setting.switch.section == DEFAULTS else "cluster property"
+    return f"the {section} {setting.switch.name}={setting.value}"
+
+
+def report_cluster_stop(store: Store, stop: ClusterStop) -> Finding:
+    """Return the finding for the services that one setting keeps down."""
+    setting, obstacle = stop.setting, _describe_setting(stop.setting)
+    verb = "be promoted" if setting.switch.role == PROMOTED else "run"
+    when = f" at {clock(stop.at)}" if stop.at is not None else ""
+    stop_events = (row.began_event for row in stop.outages[:MAX_PROOFS] if row.began_event is not None)
+    extra = {"resource": stop.resources[0], "obstacle": obstacle}
+    if setting.switch.section == DEFAULTS:
+        extra["defaults set"] = find_set_id(store, setting)
+    return Finding(
+        None,
+        f"{list_first(stop.resources, NAMED)} could not {verb} on any node{when} because of {obstacle}.",
+        at=stop.at,
+        evidence=(setting.proof, *stop_events),
+        advice=get_advice("RSC810", f"undo-{setting.switch.name}"),
+        extra=extra,
+        resources=stop.resources,
+        variant=VARIANT,
+    )

@@ -21,14 +21,15 @@ from pcmklog.rules.resources._operations import (
     PLACES,
     PROBED,
     SLOW_STOP,
+    Outcome,
     advise_on_denial,
     choose_advice,
     describe_other_role,
+    describe_outcomes,
     describe_repeats,
     get_shared_advice,
     mark_declared,
 )
-from pcmklog.rules.resources._outcomes import Outcome, describe_outcomes
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.resources.cib_records import date_starts

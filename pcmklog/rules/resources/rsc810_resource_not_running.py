@@ -47,13 +47,13 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.resources._blocked import (
     report_blockage,
+    report_cluster_stop,
     report_left_stopped,
+    report_stranding,
     report_unmanaged_deaths,
     report_unnoticed_deaths,
 )
-from pcmklog.rules.resources._cluster_stops import report_cluster_stop
 from pcmklog.rules.resources._status import is_rejected_everywhere
-from pcmklog.rules.resources._stranded import report_stranding
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockages, find_short_blockage
 from pcmklog.state.resources.cluster_stops import find_cluster_stops

@@ -29,8 +29,7 @@ from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.known.copied_errors import choose_copied_error
-from pcmklog.rules.known.errors import choose_error, find_exception, find_level
+from pcmklog.rules.known.errors import choose_copied_error, choose_error, find_exception, find_level
 from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
 from pcmklog.rules.known.speakers import name_speaker

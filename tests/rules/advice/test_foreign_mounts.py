@@ -9,8 +9,8 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
-from pcmklog.rules.advice.preparations import describe_start_obstacles
 from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.resource_cautions import describe_start_obstacles
 from pcmklog.state.resources.outside.foreign_mounts import list_foreign_mounts
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive

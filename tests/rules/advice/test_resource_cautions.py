@@ -14,10 +14,9 @@ from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.guard import load_risks
 from pcmklog.rules.advice.passages import choose_passages
-from pcmklog.rules.advice.recovery import Recovery, Ruling
+from pcmklog.rules.advice.recovery import Recovery, Ruling, write_withheld
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.resource_cautions import describe_runbook
-from pcmklog.rules.advice.withheld_steps import write_withheld
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
 from tests.support.documents import fold

@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 
 from pcmklog.analyze import check
-from pcmklog.rules.checks.quorum import keeps_quorum
+from pcmklog.rules.checks.fenceable import keeps_quorum
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.config.corosync import CorosyncConfig

@@ -14,9 +14,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.model import Finding
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents, list_signs
 from pcmklog.rules.advice.render import split_template
-from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.hana.attributes import is_database

@@ -6,8 +6,8 @@ from typing import Literal
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import AdviceStep
 from pcmklog.report.data.postmortem.types import KeyStep
+from pcmklog.rules.advice.next_step import summarize_step
 from pcmklog.rules.advice.plan import Action, Stage, is_risky
-from pcmklog.rules.advice.summaries import summarize_step
 
 SHORT_OUTLINE = 200  # characters; a shorter outline has room for the next step that changes something
 
