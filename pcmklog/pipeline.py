@@ -22,8 +22,7 @@ from pcmklog.incidents.failures.reasons import list_reason_names
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
 from pcmklog.incidents.grouping import baseline
 from pcmklog.incidents.grouping.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
-from pcmklog.incidents.grouping.incidents import find_incidents, renumber_findings
-from pcmklog.incidents.grouping.order import order_by_impact
+from pcmklog.incidents.grouping.incidents import find_incidents, order_by_impact, renumber_findings
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
 from pcmklog.incidents.storm import is_storm

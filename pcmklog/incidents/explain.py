@@ -9,7 +9,6 @@ from pcmklog.common.times import keep_dated_findings
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.causes.grading.first_failure import list_series
-from pcmklog.incidents.causes.kept import Diagnoses
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.base import ReadLine, cite
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
@@ -21,7 +20,7 @@ from pcmklog.incidents.impact.planned_work import list_absences_at_begin, list_o
 from pcmklog.incidents.impact.takeovers import list_database_claims
 from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
-from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
+from pcmklog.incidents.kept_results import Diagnoses, is_cached_analysis, load_or_compute
 from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.steps.next_step import add_actions
 from pcmklog.incidents.storm import select_abridged_incidents

@@ -15,8 +15,9 @@ from pcmklog.incidents.causes.grading.first_failure import (
     find_second_fault,
     list_last_repeat,
     list_main_facts,
+    list_open_failures,
+    list_relapses,
 )
-from pcmklog.incidents.causes.grading.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, ReadLine, cite
@@ -39,8 +40,7 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
     ServiceDown,
 )
-from pcmklog.incidents.findings.effects import get_impact, get_time_of_effect
-from pcmklog.incidents.findings.lessons import describe_risk, find_lesson
+from pcmklog.incidents.findings.tables import describe_risk, find_lesson, get_impact, get_time_of_effect
 from pcmklog.incidents.impact.outage_bounds import bound_by_changes
 from pcmklog.incidents.incident import Incident
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding

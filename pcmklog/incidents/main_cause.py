@@ -5,12 +5,11 @@ from dataclasses import replace
 from pcmklog.common.times import is_at_or_after, is_between
 from pcmklog.common.windows import REACTION_S
 from pcmklog.incidents.catalogue import get_entry
-from pcmklog.incidents.causes.grading.first_failure import is_restated
-from pcmklog.incidents.causes.grading.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.causes.grading.first_failure import OF_ONE_RESOURCE, is_restated
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.grades import is_meaning_of_line
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoOutage, NoPlace, RuleStates
-from pcmklog.incidents.findings.effects import get_impact
+from pcmklog.incidents.findings.tables import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.narrative.clauses.causes import (
     name_cause,

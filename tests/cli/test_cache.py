@@ -17,7 +17,7 @@ import pytest
 from pcmklog import analyze, pipeline
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
-from pcmklog.incidents.causes.kept import Diagnoses
+from pcmklog.incidents.kept_results import Diagnoses
 from pcmklog.model import Given
 from pcmklog.query.cache import keys
 from pcmklog.query.cache.entry import read_results

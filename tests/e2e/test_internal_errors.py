@@ -47,7 +47,7 @@ ADDING_PASSES = [
     "incidents.causes.diagnose.describe_log_limits",
     "incidents.explain.list_orderly_moves",
     "incidents.explain.list_database_claims",
-    "incidents.causes.decisions.select_decisions",
+    "incidents.impact.decisions.select_decisions",
     "query.examined.write_lead_lists",
     "incidents.comparisons.compare.compare_failure",
     "report.data.waterfall.compare_sequences",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.comparisons.boots import compare_boots
+from pcmklog.incidents.comparisons.differs import compare_boots
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from tests.support.diagnosis import line
 from tests.support.logs import loaded

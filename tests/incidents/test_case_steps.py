@@ -6,8 +6,8 @@ from types import SimpleNamespace
 import pytest
 
 from pcmklog.incidents.causes.timeouts import Timeout, advise_timeout
+from pcmklog.incidents.steps.choice import is_inquiry
 from pcmklog.incidents.steps.done import is_supplied
-from pcmklog.incidents.steps.without_cause import is_inquiry
 from pcmklog.model import Finding, Goal
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.report.parts.actions import _list_postponed

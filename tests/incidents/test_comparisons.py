@@ -4,10 +4,14 @@ import pytest
 
 from pcmklog.incidents.comparisons.changes.value import Link, RankedChange
 from pcmklog.incidents.comparisons.comparison import Comparison, OtherVersion
-from pcmklog.incidents.comparisons.last_lines import mentions_pid, pair_other_values, select_last_lines
+from pcmklog.incidents.comparisons.last_lines import (
+    find_other_value,
+    mentions_pid,
+    pair_other_values,
+    select_last_lines,
+)
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.comparisons.selection import select_changes
-from pcmklog.incidents.comparisons.similarity import find_other_value
 from pcmklog.model import Line
 from pcmklog.report import render
 from pcmklog.state.host.actions.activities import Activity

@@ -1,6 +1,6 @@
 """What a report says about the end of an incident agrees with the last lines of the logs."""
 
-from pcmklog.incidents.findings.effects import get_time_of_effect
+from pcmklog.incidents.findings.tables import get_time_of_effect
 from pcmklog.pipeline import examine, explain
 from tests.support.consistency import require_consistent
 from tests.support.logs import bundle

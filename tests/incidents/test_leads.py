@@ -1,7 +1,7 @@
 """How leads are ranked, on plain values."""
 
-from pcmklog.incidents.comparisons.boots import compare_addresses
 from pcmklog.incidents.comparisons.changes.background import group_unit_changes
+from pcmklog.incidents.comparisons.differs import compare_addresses
 from pcmklog.incidents.comparisons.focus import Focus, Moment, focus_on_span
 from pcmklog.incidents.comparisons.lead import Lead, rank_leads
 from pcmklog.model import Line

@@ -5,9 +5,9 @@ import pytest
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, evidence
 from pcmklog.incidents.comparisons.changes.candidates import Candidate
+from pcmklog.incidents.comparisons.changes.needs import link_companions
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope, list_linked_changes, rank_all_changes
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems, list_subsystems
-from pcmklog.incidents.comparisons.changes.surroundings import link_companions
 from pcmklog.incidents.comparisons.changes.value import Link, RankedChange
 from pcmklog.incidents.comparisons.collect import find_leads
 from pcmklog.incidents.comparisons.compare import add_diagnosis

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.catalogue import fill_entry
-from pcmklog.incidents.failures.obstacles import list_obstacles
+from pcmklog.incidents.causes.suspects.ordering.host import list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding
 from pcmklog.pipeline import examine

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.findings.lessons import find_lesson
+from pcmklog.incidents.findings.tables import find_lesson
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState

@@ -9,8 +9,7 @@ import pytest
 from pcmklog import compare, pipeline
 from pcmklog.analyze import whois
 from pcmklog.cli.serve.tools import Tools
-from pcmklog.incidents.sequences.faults import map_faults
-from pcmklog.incidents.sequences.missing import list_missing_sequences
+from pcmklog.incidents.sequences.faults import list_missing_sequences, map_faults
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences, is_aimed_at
 from pcmklog.query.sequences.profile import build_sequence_profile

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pcmklog.analyze import load_rules
-from pcmklog.incidents.findings.lessons import find_lesson
 from pcmklog.incidents.findings.saved import load_saved_findings
+from pcmklog.incidents.findings.tables import find_lesson
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.pipeline import examine
 from pcmklog.query.explain import describe_name

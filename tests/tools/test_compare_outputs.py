@@ -9,7 +9,7 @@ from tools.compare_outputs.record import flatten_json, record_input
 from tools.compare_outputs.records import CAUSES, COMMANDS, JSON, STATUS, VIEWS, Record, load_record
 from tools.compare_outputs.trees import copy_working_tree, record_tree
 
-SOURCE = "tokens.list_lowered_token"
+SOURCE = "links.list_lowered_token"
 
 
 def choose(folder, *arguments):

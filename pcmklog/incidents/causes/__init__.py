@@ -1,6 +1,6 @@
 """Why an incident happened: from its failures, "why?" is asked until something is reached that can be changed.
 
-diagnose.py        asks the first questions about an incident, and returns a `Diagnosis` (`result.py`, `kept.py`)
+diagnose.py        asks the first questions about an incident, and returns a `Diagnosis` (`result.py`)
 chain.py           hands each question (`questions.py`) to its moves and sources
 moves/             the links that the logs or the model of the cluster state
 suspects/          the sources of possible causes: what was wrong or different before a `Failure` (`failure.py`)

@@ -6,7 +6,7 @@ from operator import itemgetter
 
 from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import NOTABLE_WAIT_S, SAME_MOMENT_S
-from pcmklog.incidents.causes.moves.stated import list_stated
+from pcmklog.incidents.causes.citations import list_stated
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded

@@ -9,9 +9,9 @@ from pcmklog.incidents.causes import questions
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import Suspect, link_suspect, select_links
 from pcmklog.incidents.causes.moves import (
+    attributes,
     commands,
     followers,
-    pings,
     releases,
     replication,
     statements,
@@ -45,7 +45,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         explain_undated_line,
         explain_listed_orphan,
         releases.judge_symptom,
-        pings.explain_eviction,
+        attributes.explain_eviction,
         replication.explain_lag,
         replication.explain_stall,
         replication.explain_second_primary,

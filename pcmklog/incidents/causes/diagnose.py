@@ -16,7 +16,7 @@ from pcmklog.incidents.causes.chain import Answer, ask_about_changes, follow_cha
 from pcmklog.incidents.causes.citations import cite_activity
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.grading.assessment import Chains, drop_guesses, order_claims
-from pcmklog.incidents.causes.grading.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.causes.grading.first_failure import OF_ONE_RESOURCE
 from pcmklog.incidents.causes.judging.refutation import split_dismissed
 from pcmklog.incidents.causes.judging.rulings import link_suspect, select_links
 from pcmklog.incidents.causes.known_problems import find_known_problems

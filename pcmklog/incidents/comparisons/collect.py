@@ -5,12 +5,11 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.database.once import once
-from pcmklog.incidents.comparisons.boots import list_boot_differences
 from pcmklog.incidents.comparisons.candidates import Candidates, shape_of
 from pcmklog.incidents.comparisons.changed import list_changed
 from pcmklog.incidents.comparisons.changes.criteria import Criteria, derive_criteria
 from pcmklog.incidents.comparisons.changes.needs import Relations
-from pcmklog.incidents.comparisons.differs import list_differs, list_file_limits
+from pcmklog.incidents.comparisons.differs import list_boot_differences, list_differs, list_file_limits
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident
 from pcmklog.incidents.comparisons.lead import Lead, Limit
 from pcmklog.incidents.comparisons.new import list_errors, list_new

@@ -6,10 +6,9 @@ from itertools import islice
 from pcmklog.common.windows import CIB_COMMAND_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.comparison import Comparison
-from pcmklog.incidents.comparisons.last_lines import only_repeats_result
+from pcmklog.incidents.comparisons.last_lines import list_message_words, only_repeats_result
 from pcmklog.incidents.comparisons.lead import Lead, NewLine, UnitsChanged
 from pcmklog.incidents.comparisons.objects import load_lead_pattern
-from pcmklog.incidents.comparisons.similarity import list_message_words
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
 from pcmklog.incidents.failures.subjects import ASSUMED_OPERATION_S
 from pcmklog.incidents.failures.successes import FENCING

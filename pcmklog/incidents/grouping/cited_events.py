@@ -10,8 +10,7 @@ from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, Para
 from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
 from pcmklog.incidents.comparisons.lead import Lead
-from pcmklog.incidents.findings.effects import get_time_of_effect
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import get_time_of_effect, load_finding_roles
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_setting, list_ancestors

@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
+from itertools import filterfalse
 from math import inf
 from operator import attrgetter
 from types import MappingProxyType
@@ -16,7 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.times import find_latest, is_after, keep_dated_findings, unknown_first
 from pcmklog.common.windows import SAME_INCIDENT_S, SAME_MOMENT_S
-from pcmklog.incidents.findings.effects import find_failed_refencings, get_impact
+from pcmklog.incidents.findings.tables import find_failed_refencings, get_impact
 from pcmklog.incidents.grouping import joins
 from pcmklog.incidents.grouping.joins import SEPARATE_INCIDENTS_S, STANDING, find_begin, find_end, find_span, list_nodes
 from pcmklog.incidents.grouping.outage_owners import (
@@ -32,7 +33,7 @@ from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.impact.stuck_nodes import find_lasting_faults
 from pcmklog.incidents.incident import SHARED_FAULT_S, Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, DatedFinding, Finding
+from pcmklog.model import GRAVE, IS_OVER, LINK_TEST, SEVERITIES, DatedFinding, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
@@ -45,6 +46,7 @@ from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.dependent_stops import map_colocation_stops, map_timeout_outages
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.store import Store
 
@@ -54,6 +56,8 @@ if TYPE_CHECKING:
 FATAL = "fatal"  # that of a failed start which status output still shows, and which bars all nodes
 LOST_COROSYNC = "lost-corosync"  # the variant of daemons that exit because Corosync has gone
 PEER_STOPPED = ("peer-stopped", "policy-ignore")  # the variants of a loss of quorum by a clean shutdown
+SEVERE_S = 30.0
+"""A severe fault ranks like an outage of at least this many seconds, even if no service was down."""
 
 
 class History(NamedTuple):
@@ -420,3 +424,34 @@ def _told(first: Finding, group: Mapping[str, Finding]) -> Iterator[str]:
         finding = stack.pop()
         yield finding.id
         stack += effects[finding.id]
+
+
+# ---------------------------------------------------------------------- the order of the report
+# Decide in which order a report presents its incidents.  The order changes no ID, because stored notes use IDs.
+
+
+def order_by_impact(incidents: Sequence[Incident], findings: Sequence[Finding]) -> list[Incident]:
+    """Return incidents in the order of the report: those that continue, and then the others by their impact.
+
+    `incidents` are in the order of their IDs, which already has the most urgent of the continuing ones first.
+    """
+    bans = {finding.id for finding in findings if finding.variant == STANDING}
+    fatal_starts = {finding.id for finding in findings if finding.variant == FATAL}
+
+    def continues(incident: Incident) -> bool:
+        if incident.is_open or not bans.isdisjoint(incident.findings):
+            return True
+        may_be_down = incident.headline in fatal_starts or any(outage.ended is None for outage in incident.outages)
+        return may_be_down and not incident.recovery.fact.is_yes
+
+    others = sorted(filterfalse(continues, incidents), key=_measure_impact, reverse=True)
+    return put_fault_before_shutdown([*filter(continues, incidents), *others], findings)
+
+
+def _measure_impact(incident: Incident) -> tuple[float, float]:
+    """Return the seconds by which an incident ranks, and the downtime of all its services together."""
+    outages = merge_outages(outage for outage in incident.outages if not outage.is_partial)
+    downtime = sum(outage.seconds or 0.0 for outage in outages)
+    is_impact_unknown = incident.severity in GRAVE and not (incident.outages or incident.recovery.fact.is_yes)
+    is_severe = incident.severity == "critical" or any(absence.fenced for absence in incident.absences)
+    return max(downtime, SEVERE_S) if is_severe or is_impact_unknown else downtime, downtime

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.common.times import are_near, is_between, require_time, unknown_first
 from pcmklog.common.windows import SAME_INCIDENT_S
-from pcmklog.incidents.findings.effects import get_impact
+from pcmklog.incidents.findings.tables import get_impact
 from pcmklog.incidents.grouping.outage_owners import list_halts
 from pcmklog.incidents.incident import SHARED_FAULT_S
 from pcmklog.model import Finding, Line

@@ -14,7 +14,7 @@ from pcmklog.common.windows import (
     SAME_MOMENT_S,
     SHUTDOWN_S,
 )
-from pcmklog.incidents.findings.effects import get_time_of_effect
+from pcmklog.incidents.findings.tables import get_time_of_effect
 from pcmklog.incidents.grouping.cited_events import list_cited_events
 from pcmklog.incidents.impact.planned_work import list_absences_at_begin
 from pcmklog.incidents.incident_report import IncidentReport

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.findings.effects import get_impact
+from pcmklog.incidents.findings.tables import get_impact
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_remark, is_service_end, load_graph

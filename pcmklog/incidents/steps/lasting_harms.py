@@ -10,7 +10,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.catalogue import get_step
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import ServiceEndState
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms

@@ -10,8 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.grades import ACTS, is_symptom
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
-from pcmklog.incidents.findings.lessons import find_lesson
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import find_lesson, load_finding_roles
 from pcmklog.incidents.impact.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, is_plain_start, is_restored, render_step

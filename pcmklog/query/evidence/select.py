@@ -9,13 +9,12 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.windows import COMMAND_EFFECT_S
-from pcmklog.incidents.causes.kept import hash_context
 from pcmklog.incidents.comparisons.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.comparisons.compare import add_diagnosis
 from pcmklog.incidents.comparisons.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.comparisons.lead import Lead
 from pcmklog.incidents.incident import Incident
-from pcmklog.incidents.kept_results import load_or_compute
+from pcmklog.incidents.kept_results import hash_context, load_or_compute
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined

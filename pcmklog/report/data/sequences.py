@@ -3,8 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.sequences.faults import SequenceFault
-from pcmklog.incidents.sequences.missing import list_missing_sequences
+from pcmklog.incidents.sequences.faults import SequenceFault, list_missing_sequences
 from pcmklog.model import Finding, Line, Section
 from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.sequences.types import StepFault

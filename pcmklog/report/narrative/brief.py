@@ -8,8 +8,7 @@ from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates, SecondaryMissing
-from pcmklog.incidents.findings.effects import get_time_of_effect
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import get_time_of_effect, load_finding_roles
 from pcmklog.incidents.grouping.cited_events import is_inferred
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.model import GRAVE, Evidence, Finding

@@ -11,8 +11,7 @@ from operator import attrgetter
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.claims.grades import ACTS, is_symptom
-from pcmklog.incidents.findings.effects import get_time_of_effect
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import get_time_of_effect, load_finding_roles
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings, unnoticed_errors

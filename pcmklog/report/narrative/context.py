@@ -10,8 +10,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.grades import is_symptom, reports_reason
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
-from pcmklog.incidents.findings.effects import NOT_DONE, find_failed_refencings, get_time_of_effect
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import NOT_DONE, find_failed_refencings, get_time_of_effect, load_finding_roles
 from pcmklog.incidents.grouping.cited_events import cite_finding
 from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.incidents.incident_report import IncidentReport

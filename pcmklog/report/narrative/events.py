@@ -8,7 +8,7 @@ from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.comparisons.lead import FileWritten, Lead
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import CitedEvent, is_inferred
 from pcmklog.incidents.grouping.selection import ShownEntry
 from pcmklog.model import Evidence, Finding

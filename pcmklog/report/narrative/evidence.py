@@ -8,7 +8,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import LAST_MOMENTS_S, SAME_MOMENT_S
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.claims.grades import ACTS
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.grouping.cited_events import cite_finding, is_inferred
 from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line

@@ -7,8 +7,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
-from pcmklog.incidents.findings.lessons import find_lesson
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import find_lesson, load_finding_roles
 from pcmklog.incidents.grouping.cited_events import is_inferred
 from pcmklog.model import GRAVE, SAYS_WHY, Evidence, Finding
 from pcmklog.report.narrative import findings

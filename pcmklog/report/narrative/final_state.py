@@ -7,7 +7,7 @@ from math import inf
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.impact.end_states import sort_end_states
 from pcmklog.incidents.impact.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.incidents.incident_report import IncidentReport

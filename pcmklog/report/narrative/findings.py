@@ -6,7 +6,7 @@ A finding without such a sentence is worded by its title, so the rules of users 
 from dataclasses import replace
 from typing import Literal
 
-from pcmklog.incidents.findings.effects import get_impact, get_time_of_effect
+from pcmklog.incidents.findings.tables import get_impact, get_time_of_effect
 from pcmklog.model import Finding
 from pcmklog.report.narrative.clauses.effects import describe_effect
 from pcmklog.report.narrative.prose import (

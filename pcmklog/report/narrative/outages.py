@@ -10,7 +10,7 @@ from pcmklog.common.windows import FAILBACK_S, OPERATION_S, REACTION_S
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.impact.stops import Stops
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -7,7 +7,7 @@ from pcmklog.incidents.catalogue import get_entry
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.grades import ACTS
 from pcmklog.incidents.claims.observed import Found, NodeEndState
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.incidents.impact.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt

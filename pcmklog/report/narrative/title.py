@@ -12,8 +12,7 @@ from pcmklog.incidents.causes.grading.first_failure import is_restated
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.grades import is_symptom
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates, ServiceDown
-from pcmklog.incidents.findings.effects import get_time_of_effect
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import get_time_of_effect, load_finding_roles
 from pcmklog.incidents.main_cause import explains_headline, has_several_harms, has_stayed_out, is_fault_in_move
 from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings, unnoticed_errors

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.common.text_fit import shorten
-from pcmklog.incidents.comparisons.similarity import find_other_value
+from pcmklog.incidents.comparisons.last_lines import find_other_value
 from pcmklog.report.blocks.model import (
     Block,
     ListedLine,

@@ -11,7 +11,7 @@ from pcmklog.analyze import build_report
 from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged, RuleStates
-from pcmklog.incidents.findings.lessons import load_lessons
+from pcmklog.incidents.findings.tables import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts
 from pcmklog.report.data.result import decide_result

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import load
-from pcmklog.incidents.grouping.order import order_by_impact
+from pcmklog.incidents.grouping.incidents import order_by_impact
 from pcmklog.incidents.incident import Incident
 from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.state.disruptions import Recovery

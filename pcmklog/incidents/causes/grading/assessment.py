@@ -42,9 +42,7 @@ from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, Shu
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING
-from pcmklog.incidents.findings.effects import get_impact, get_time_of_effect
-from pcmklog.incidents.findings.lessons import find_lesson
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import find_lesson, get_impact, get_time_of_effect, load_finding_roles
 from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes

@@ -1,16 +1,22 @@
 """Find the first step that went wrong in an incident, and the other failures that no reader may miss."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import inf
 from operator import attrgetter
 
 from pcmklog.common.spans import split_runs
-from pcmklog.common.times import are_near, is_after, keep_dated_findings, unknown_first
+from pcmklog.common.times import are_near, is_after, is_before, keep_dated_findings, unknown_first
 from pcmklog.common.windows import BURST_GAP_S, SAME_MOMENT_S
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.concluded import EffectStands
+from pcmklog.incidents.claims.grades import is_root_cause, is_symptom
 from pcmklog.model import GRAVE, Finding
-from pcmklog.rules.engine.causes import list_ancestors, load_graph
+from pcmklog.rules.engine.causes import is_service_end, list_ancestors, load_graph
+from pcmklog.store import Row
 
 MAX_MAIN_FACTS = 2
+OF_ONE_RESOURCE = ("address", "pid", "process", "login rules")  # needs that no two resources share
 
 
 def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Finding | None:
@@ -76,3 +82,39 @@ def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:
     rows = split_runs(dated, lambda last, finding: finding.at - last.at <= BURST_GAP_S)
     own = next((row for row in rows if any(finding is first for finding in row)), [])
     return [*own] if len({(finding.node, finding.daemon) for finding in own}) > 1 else []
+
+
+# ---------------------------------------------------------------------- failures beside the cause
+# Find the failures of an incident that its cause does not explain: two faults may come at one time.
+
+
+def list_open_failures(
+    root: Finding, findings: Sequence[Finding], causes: Sequence[AnyClaim], outages: Sequence[Row]
+) -> Iterator[Finding]:
+    """Yield the first fault of a node or link, and the failed monitors of other services, each for one resource."""
+    services = {row.resource: row.parent or row.resource for row in outages}
+    hit = {
+        services.get(one.user) if isinstance(one, EffectStands) and one.part in OF_ONE_RESOURCE else None
+        for one in filter(is_root_cause, causes)
+    }
+    if not hit or None in hit:
+        return
+    if not root.resources and is_symptom(root):
+        yield root
+    for one in (one for one in findings if one.operation == "monitor" and is_symptom(one) and not one.caused_by):
+        for name in (name for name in one.resources if name in services and services[name] not in hit):
+            hit.add(services[name])
+            yield replace(one, resources=(name,), quote="") if one.resources[1:] else one
+
+
+def list_relapses(
+    root: Finding, findings: Sequence[Finding], causes: Sequence[AnyClaim], outages: Sequence[Row]
+) -> Iterator[Finding]:
+    """Yield the ends of services that had failed over well, if the cause lies only on the node that they left."""
+    places = {one.node for one in filter(is_root_cause, causes)}
+    if root.resources or not places or None in places:
+        return
+    for one in (one for one in findings if is_service_end(one) and not one.caused_by and one.node not in places):
+        arrivals = (row for row in outages if row.resource in one.resources and row.source != one.node == row.target)
+        if is_symptom(one) and any(is_before(row.ended, one.at) for row in arrivals):
+            yield one

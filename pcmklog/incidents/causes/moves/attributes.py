@@ -1,35 +1,209 @@
-"""Why does a node lack the attribute that a rule tests?  A restart wiped it, it is misspelt, or only peers have it."""
+"""Explain why a node lacked the attribute that a rule tests, or had a value that barred it."""
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from difflib import get_close_matches
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
-from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.common.windows import COMMAND_EFFECT_S, DAMPENING_S, ROUNDING_S
+from pcmklog.incidents.catalogue import Remedy, make_remedy
+from pcmklog.incidents.catalogue.meaning_steps import describe_value, fill_cause, write_step
 from pcmklog.incidents.causes.citations import cite_activity
-from pcmklog.incidents.causes.questions import Link
-from pcmklog.incidents.claims.base import Basis, Role, cite
-from pcmklog.incidents.claims.concluded import conclude
-from pcmklog.incidents.claims.observed import Observed, observe
+from pcmklog.incidents.causes.judging.harms import (
+    DEFAULT_OPERATION_TIMEOUT_S,
+    describe_lost_connection,
+)
+from pcmklog.incidents.causes.questions import Case, Link, Question, WhoSet, WhyFound, WhyValue
+from pcmklog.incidents.causes.suspects.changes import explain_harm
+from pcmklog.incidents.claims.base import Basis, Role, Support, cite
+from pcmklog.incidents.claims.concluded import Concluded, conclude
+from pcmklog.incidents.claims.observed import NoPlace, Observed, ProgramLogged, observe
+from pcmklog.incidents.failures.agent_lines import read_meaning
+from pcmklog.incidents.failures.footprints import Need
+from pcmklog.incidents.failures.ranking import list_agent_complaints
 from pcmklog.model import Line
-from pcmklog.state.attributes.history import find_last_change, get_time
-from pcmklog.state.attributes.setters import is_maintained
+from pcmklog.parsers.software.declarations import find_declaration
+from pcmklog.parsers.software.meanings import LineMeaning
+from pcmklog.state.attributes.history import find_last_change, get_time, has_fallen, read_history
+from pcmklog.state.attributes.setters import find_setter, is_maintained, name_measurement
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.config.changes import WORD
+from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.actions.activities import read_typed_commands
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import Blockage
+from pcmklog.state.resources.evictions import find_eviction
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
-from pcmklog.words import listing
+from pcmklog.words import list_first, listing
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Reason
 
+MAX_TARGETS = 4
 MIN_LIKENESS = 0.75  # of a misspelt name
+
+
+def explain_eviction(case: Case, question: WhyFound) -> Link | None:
+    """Return the attribute that drove services off a node, the rule that tests it, and why a ping attribute fell."""
+    if (eviction := find_eviction(case.store, question.finding)) is None:
+        return None
+    row, reason, line = eviction.change, eviction.reason, eviction.line
+    rule = NoPlace(role="cause", reason=reason, **cite("inferred", line))
+    pings = find_silent_targets(case, eviction.cib, line.source, [reason], row.ts)
+    setter = None if pings.claims else find_setter(eviction.cib, row.name)
+    why = (WhyValue(setter.id, row.node, get_time(row)),) if setter else ()
+    return Link((cite_assignment(row, "trigger"), rule, *pings.claims), (*pings.questions, *why), pings.remedies)
+
+
+def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
+    """Return the targets of the ping resource whose attribute is 0 on the nodes that these reasons bar.
+
+    Without one, the value of another agent may have a meaning.
+    """
+    for resource in (one for one in cib.list_providing("connectivity") if one.provided):
+        name, targets = name_measurement(resource), resource.provided.split()
+        barred = {one.node for one in reasons if name in one.attributes and one.node in cib.nodes}
+        silent = [node for node in cib.nodes if node in barred and cib.nodes[node].attributes.text(name) == "0"]
+        if silent and targets:
+            if at is not None and (own := explain_complaint(case.store, resource, silent, at)):
+                return own
+            claim = conclude(
+                "TargetsSilent",
+                cite("inferred", Line(source, resource.line or 1)),
+                "cause",
+                resource=resource.id,
+                attribute=name,
+                targets=targets,
+                nodes=silent,
+                count=len(targets),
+                first_targets=list_first(targets, MAX_TARGETS),
+            )
+            values = {"resource": resource.id, "targets": listing(targets)}
+            check = make_remedy("check-ping-target", resource.id, values)
+            cut = _blame_change(case, resource, silent, inf if at is None else at) or Link()
+            return Link((claim, *cut.claims), remedies=cut.remedies if cut.is_conclusive else (*cut.remedies, check))
+    meaning = explain_measurement(cib, source, reasons, at)
+    return replace(meaning, questions=(*(one for one in meaning.questions if not _has_worked(case, one, reasons)),))
+
+
+def _has_worked(case: Case, question: Question, reasons: Sequence[Reason]) -> bool:
+    """Return whether an attribute had a good value after the change that a question asks for."""
+    if not isinstance(question, WhoSet) or (origin := find_origin(case.store, question.ids, question.seen)) is None:
+        return False
+    for name, node in ((name, one.node or "") for one in reasons for name in one.attributes):
+        changes = read_history(case.store, re.escape(name)).list_changes(name, node)
+        earlier = [one for one in changes if get_time(one) <= (question.seen or inf) + ROUNDING_S][:-1]
+        if earlier and earlier[-1].value and get_time(earlier[-1]) > origin.ts:
+            return True
+    return False
+
+
+def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float) -> Link | None:
+    """Return the changes of the network that came within one monitor before the attribute fell to 0 on these nodes."""
+    name = name_measurement(ping)
+    monitors = (one for one in ping.operations if one.name == "monitor")
+    rounds = (
+        one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_OPERATION_TIMEOUT_S) for one in monitors
+    )
+    delay_s = max(rounds, default=DEFAULT_OPERATION_TIMEOUT_S)
+    changes = (one for one in read_history(case.store, re.escape(name)).changes if get_time(one) <= until + ROUNDING_S)
+    drops = [*{one.node: one.ts for one in changes if one.node in nodes and one.ts and has_fallen(one)}.values()]
+    if not drops:
+        return None
+    traffic = Need("traffic", "icmp", ping.parameters.text("host_list"))
+    harm = describe_lost_connection(ping.id, nodes, (min(drops) - delay_s, max(drops)), traffic)
+    return next(explain_harm(case, replace(harm, is_confirmed=len(drops) == len(nodes), is_on_each=True)))
+
+
+# ---------------------------------------------------------------------- other measurements
+# Which resource measures the attribute that bars a node, and what does its value mean?  Its agent's file tells.
+
+
+def explain_measurement(cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
+    """Return what the first attribute of these reasons means that has a meaning, on all nodes with that value."""
+    tested: dict[tuple[str, str], list[str]] = {}
+    for reason in reasons:
+        for name in reason.attributes if reason.node in cib.nodes else ():
+            node = cib.nodes[reason.node or ""]
+            tested.setdefault((name, node.attributes.text(name)), []).append(node.name)
+    primitives = [one for one in cib.resources.values() if one.software.name]
+    for (name, value), nodes in tested.items():
+        is_orphan = not value and all(name_measurement(one) != name for one in primitives)
+        for resource in primitives:
+            support = cite("inferred", Line(source, resource.line or 1))
+            links = (
+                _blame_name(resource, name, support, at)
+                if is_orphan
+                else _read_value(resource, name, value, listing(nodes), support, at)
+            )
+            if link := next(links, None):
+                return link
+    return Link()
+
+
+def _read_value(
+    resource: Resource, name: str, value: str, node: str, support: Support, at: float | None
+) -> Iterator[Link]:
+    """An attribute counts as the line `NAME=VALUE` of the agent that sets it, under its usual name."""
+    software, usual = resource.software, name_measurement(resource, is_usual=True)
+    if software.measures and name != name_measurement(resource):
+        return
+    meaning = read_meaning(software, f"{usual or name}={value}", is_of_agent=False)
+    parameter, declared = meaning.entry.get("parameter", "") if meaning else "", find_declaration(resource.agent)
+    if not (meaning and meaning.is_own) or (parameter and declared and parameter not in declared.parameters):
+        return  # one file may have several agents
+    yield _link_meaning(resource, meaning, node, support, at)
+
+
+def explain_complaint(store: Store, resource: Resource, nodes: Sequence[str], at: float) -> Link | None:
+    """Return why an agent could not measure at all, if it said so on each of the nodes shortly before a time."""
+    said = []
+    for node in nodes:
+        lines = list_agent_complaints(store, resource.id, node, at - DAMPENING_S, at + ROUNDING_S)
+        meanings = ((line, read_meaning(resource.software, line.message)) for line in lines)
+        if (
+            found := next(((line, one) for line, one in meanings if one and one.is_own and one.is_deciding), None)
+        ) is None:
+            return None
+        said.append(found)
+    line, meaning = said[0]
+    support = cite("inferred", line.proof, line.ts, nodes[0])
+    link = _link_meaning(resource, meaning, listing(nodes), support, at)
+    quote = ProgramLogged(role="cause", program=line.program, quote=line.message, **support)
+    return Link((*link.claims, quote), link.questions, link.remedies)
+
+
+def _link_meaning(resource: Resource, meaning: LineMeaning, node: str, support: Support, at: float | None) -> Link:
+    parameter = meaning.entry.get("parameter", "")
+    values = {"resource": resource.id, "node": node, "name": parameter, **meaning.values}
+    told = ("cause", fill_cause(meaning, values)), ("detail", describe_value(resource, parameter))
+    claim = Concluded(role="cause", kind=f"agent-{meaning.means}", values=told, **support)
+    step = write_step(meaning, resource.software, values)
+    remedy = Remedy(resource.id, step, values, meaning.entry.get("prevent", ""))
+    ids = resource.parameters.ids(*resource.parameters) if parameter else ()  # any of them may spoil the measurement
+    return Link((claim,), (WhoSet(ids, at, at),) if ids else (), (remedy,))
+
+
+def _blame_name(resource: Resource, tested: str, support: Support, at: float | None) -> Iterator[Link]:
+    """A rule tests an attribute in the form that this agent gives to its own, but the resource sets another."""
+    measures = resource.software.measures
+    prefix, _, rest = measures.get("default", "").partition("{")
+    if prefix and tested.startswith(prefix):
+        named = measures.get("parameter", "")
+        parameter = named if named in resource.parameters else rest.rstrip("}") or named
+        values = {"resource": resource.id, "tested": tested, "own": name_measurement(resource), "name": parameter}
+        claim = Concluded(role="cause", kind="attribute-not-measured", values=tuple(values.items()), **support)
+        ids, remedy = resource.parameters.ids(parameter), make_remedy("attribute-not-measured", resource.id, values)
+        yield Link((claim,), (WhoSet(ids, at, at),) if ids else (), (remedy,))
+
+
+# ---------------------------------------------------------------------- missing attributes
+# Why does a node lack the attribute that a rule tests?  A restart wiped it, it is misspelt, or only peers have it.
 
 
 def cite_assignment(change: Assignment, role: Role, basis: Basis = "inferred") -> Observed:

@@ -10,12 +10,12 @@ from pcmklog.common.windows import COMMAND_EFFECT_S, LEAD_UP_S
 from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.causes.moves.attributes import (
     cite_assignment,
+    find_silent_targets,
     find_wiped_value,
     map_later_losses,
     trace_lacking_attribute,
 )
 from pcmklog.incidents.causes.moves.commands import PROPERTY_SET
-from pcmklog.incidents.causes.moves.pings import find_silent_targets
 from pcmklog.incidents.causes.questions import (
     Case,
     Link,

@@ -6,9 +6,8 @@ from math import inf
 
 from pcmklog.common.windows import ROUNDING_S, SAME_MOMENT_S, SLOW_OPERATION_S
 from pcmklog.incidents.catalogue import Remedy
-from pcmklog.incidents.causes.citations import cite_activity
+from pcmklog.incidents.causes.citations import cite_activity, list_stated
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
-from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import Case, Link, Question, WhyFound, WhyNoTakeover, WhyPlanned, WhyValue
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded

@@ -10,6 +10,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import keep_dated_findings
 from pcmklog.common.windows import LEAD_UP_S, ROUNDING_S, SAME_RESULT_S
 from pcmklog.incidents.catalogue import Remedy, get_step, make_remedy, name_subject
+from pcmklog.incidents.causes.citations import list_stated
 from pcmklog.incidents.causes.configuration import (
     ANYWHERE,
     has_configuration,
@@ -19,7 +20,6 @@ from pcmklog.incidents.causes.configuration import (
 )
 from pcmklog.incidents.causes.judging.reach import is_in_any
 from pcmklog.incidents.causes.moves.fencing.sides import find_request
-from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import (
     Case,
     Link,
@@ -50,7 +50,7 @@ from pcmklog.incidents.failures.reasons import (
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.incidents.failures.tied_lines import is_fatal
-from pcmklog.incidents.findings.lessons import find_reason_lesson
+from pcmklog.incidents.findings.tables import find_reason_lesson
 from pcmklog.incidents.impact.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

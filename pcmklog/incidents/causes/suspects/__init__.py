@@ -17,6 +17,6 @@ owners/           The state of the thing that an error identifies.
 ordering/         What came up too late, or went down too early.
 killers.py        The program that logged that it killed a daemon.
 progress.py, agents.py  An operation that was slow or stuck, or that returned a wrong result.
-monitors.py, policies.py, start_states.py  Why a service was not recovered.
-second_copies.py, wrong_node.py, network/  Why one fault led to more damage.
+recovery.py       Why a service was not recovered.
+second_copies.py, wrong_node.py, links.py  Why one fault led to more damage.
 """

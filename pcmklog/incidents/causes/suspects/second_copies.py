@@ -9,10 +9,9 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import OPERATION_S, REBOOT_S
 from pcmklog.incidents.catalogue import FENCE_DEVICE, Remedy, make_remedy
-from pcmklog.incidents.causes.citations import cite_activity
+from pcmklog.incidents.causes.citations import cite_activity, list_stated
 from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.causes.moves.stated import list_stated
 from pcmklog.incidents.causes.questions import Case, WhoSet
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite

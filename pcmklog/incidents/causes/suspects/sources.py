@@ -25,24 +25,20 @@ from pcmklog.incidents.causes.suspects import (
     holders,
     installation,
     killers,
-    monitors,
+    links,
     owners,
-    policies,
     progress,
     reboots,
+    recovery,
     second_copies,
-    start_states,
     wrong_node,
 )
-from pcmklog.incidents.causes.suspects.network import dead_links, tokens
 from pcmklog.incidents.causes.suspects.ordering import (
     boots,
     constraints,
     dependencies,
     faults,
     host,
-    late_nodes,
-    replaced_unit,
 )
 
 Source = Callable[[Any], Iterable[Suspect | Link]]
@@ -56,12 +52,12 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     progress.list_slow_operations,
     holders.list_port_servers,
     faults.list_missing_units,
-    late_nodes.list_slow_units,
+    dependencies.list_slow_units,
     holders.list_holders,
     owners.list_owners,
     killers.list_killers,
     changes.blame_changes,
-    replaced_unit.list_replaced_unit,
+    dependencies.list_replaced_unit,
     agents.list_wrong_results,
     host.list_host_obstacles,
     constraints.list_early_stops,
@@ -72,15 +68,15 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one; a mere check replaces none."""
 OF_RECOVERY = (
-    start_states.list_start_states,
-    monitors.list_gaps,
-    policies.list_holds,
-    policies.list_unfenced_stops,
+    recovery.list_start_states,
+    recovery.list_gaps,
+    recovery.list_holds,
+    recovery.list_unfenced_stops,
     deciding_settings.list_harmful_settings,
 )
 OF_REDUNDANCY = (
-    dead_links.list_dead_link,
-    tokens.list_lowered_token,
+    links.list_dead_link,
+    links.list_lowered_token,
     wrong_node.list_wrong_victims,
     second_copies.list_disabled_fencing,
 )

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import LONGEST_SEARCH_S, RECENT_CHANGE_S, ROUNDING_S
 from pcmklog.incidents.claims.base import ReadLine
-from pcmklog.incidents.comparisons.changes import needs, surroundings
+from pcmklog.incidents.comparisons.changes import needs
 from pcmklog.incidents.comparisons.changes.candidates import Candidate, list_candidates
 from pcmklog.incidents.comparisons.changes.ranking import Linker, Scope
 from pcmklog.incidents.comparisons.changes.subsystems import link_subsystems
@@ -75,7 +75,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     links = [link for message in messages for link in needs.link_error(message)]
     links += (link for one in earlier for link in needs.link_text("earlier error", one.message))
     links = needs.merge_links(links, list_standing_links(store, failed, cib, [focus.title, *messages]))
-    links += surroundings.resolve_symlinks(store, failed, links)
+    links += needs.resolve_symlinks(store, failed, links)
 
     def read_line(proof: int | Line) -> Evidence | None:
         return next(iter(store.evidences([proof], most=1)[0]), None)

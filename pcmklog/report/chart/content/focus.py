@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.findings.effects import get_time_of_effect
+from pcmklog.incidents.findings.tables import get_time_of_effect
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.rows import list_running
 from pcmklog.report.chart.content.services import list_incident_outages

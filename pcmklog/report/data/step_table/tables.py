@@ -7,8 +7,7 @@ from math import inf
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
-from pcmklog.incidents.sequences.missing import list_missing_sequences, list_refused_stops
+from pcmklog.incidents.sequences.faults import SequenceFault, list_missing_sequences, list_refused_stops, map_faults
 from pcmklog.incidents.sequences.units import SequenceFailure, ShownUnit, select_units
 from pcmklog.model import Finding
 from pcmklog.report.data.step_table import layout, marks, remarks, subjects

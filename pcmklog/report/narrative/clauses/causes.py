@@ -4,8 +4,7 @@ from pcmklog.incidents.catalogue import expand_entry, fill_entry, get_entry
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.findings.effects import get_impact
-from pcmklog.incidents.findings.lessons import find_reason_lesson
+from pcmklog.incidents.findings.tables import find_reason_lesson, get_impact
 from pcmklog.report.narrative.clauses.conclusions import name_concluded
 from pcmklog.report.narrative.clauses.effects import describe_effect, locate_findings
 from pcmklog.state.host.boots.unit_names import describe_unit

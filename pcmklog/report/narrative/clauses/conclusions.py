@@ -7,7 +7,7 @@ from pcmklog.incidents.catalogue import fill_entry, fill_phrase, get_entry
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
-from pcmklog.incidents.findings.roles import load_finding_roles
+from pcmklog.incidents.findings.tables import load_finding_roles
 from pcmklog.model import Finding
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange

@@ -2,8 +2,7 @@
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.findings.effects import get_impact, get_time_of_effect
-from pcmklog.incidents.findings.lessons import find_lesson
+from pcmklog.incidents.findings.tables import find_lesson, get_impact, get_time_of_effect
 from pcmklog.model import Finding
 from pcmklog.words import clock, dated, fill_placeholders, listing
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.causes.suspects.ordering.late_nodes import select_holder
+from pcmklog.incidents.causes.suspects.ordering.dependencies import select_holder
 from pcmklog.model import Line
 from pcmklog.state.host.boots.units import UnitChange
 

@@ -1,20 +1,36 @@
-"""Explain a resource's unit that was stopped or started outside the cluster by a dependency that systemd enforces."""
+"""Explain a failure by a dependency between systemd units: one that is enforced, is missing, or delays Corosync."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from math import ceil, inf
 
-from pcmklog.common.windows import COMMAND_EFFECT_S, ROUNDING_S
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import COMMAND_EFFECT_S, LONGEST_BOOT_S, MINUTE_S, ROUNDING_S
 from pcmklog.incidents.catalogue import make_remedy
+from pcmklog.incidents.causes.failure import Failure
 from pcmklog.incidents.causes.judging.rulings import PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, WhoRanUnit
+from pcmklog.incidents.causes.suspects.ordering.faults import look_up_name_first
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.concluded import Concluded, StartHeldUp
+from pcmklog.incidents.failures.footprints import load_footprints
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.dependencies import Dependency, list_start_dependencies, list_stop_dependencies
-from pcmklog.state.host.boots.unit_jobs import find_phase
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, select_jobs
+from pcmklog.state.host.boots.unit_names import describe_unit
+from pcmklog.state.host.boots.unit_order import COROSYNC
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
+
+UNIT = "/etc/systemd/system/pacemaker.service"
+DEPENDENCY = compile_lazily(r"(?:After|Requires|Wants|BindsTo) ?=.*\bcorosync\.service")
+MIN_UNIT_WAIT_S = 10.0  # for which a unit had been starting when the fencing was planned
 
 
 def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspect]:
@@ -62,3 +78,68 @@ def _suspect_dependency(case: Case, question: WhoRanUnit, resource: str, depende
     remedy = make_remedy(entry, next(findings, resource), values | {"node": step.node, "name": step.name})
     further = [WhoRanUnit(_name_service(dependency), step.node, question.at, question.has_ended)] if step.unit else []
     return Suspect(PROVEN, [claim], [remedy], questions=further)
+
+
+# ---------------------------------------------------------------------- a missing dependency
+# A local pacemaker.service hides the packaged one, and with it the dependency on Corosync (systemd.unit(5)).
+
+
+def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:
+    """Yield such a unit, if Pacemaker started without Corosync, or a shutdown of the host stopped Corosync first."""
+    store, node, finding, harms = failure.store, failure.node, failure.finding, load_footprints()["harms"]
+    is_stop = finding.code in harms["corosync run"] and not finding.quote
+    if not (
+        node and (finding.code in harms["corosync boot"] or (is_stop and find_host_shutdown(store, node, failure.at)))
+    ):
+        return
+    files = read_etc_files(store, node, lambda path: path == UNIT or path.startswith(f"{UNIT}.d/"))
+    section = next((line for line in files.get(UNIT, ()) if line.text == "[Unit]"), None)
+    if section is None or any(DEPENDENCY.match(line.text) for lines in files.values() for line in lines):
+        return
+    changes = read_change_history(store).list_between(-inf, inf)
+    writes = [one for one in changes if (one.kind, one.node, one.target) == ("written", node, UNIT)]
+    if any(one.ts > failure.at for one in writes):  # the bundle has another text than the failure had
+        return
+    values = {"path": UNIT, "place": node}
+    claim = Concluded(kind="unit-replaced", values=(*values.items(),), **cite("inferred", section.proof, None, node))
+    remedy = replace(make_remedy("unit-replaced", UNIT, values), restores=False)
+    yield Suspect(
+        PROVEN, [claim], [remedy], commands=[one.activity for one in writes[-1:] if one.activity.kind != "file"]
+    )
+
+
+# ---------------------------------------------------------------------- a delayed start of Corosync
+# Why was a node late, and fenced at the startup of its peers?  Find the unit for which its Corosync waited.
+
+
+def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
+    """Return the only unit that had long been starting at a time, and upon whose end Corosync was started."""
+    last = {one.name: one for one in changes if one.ts <= at}
+    since = max((one.ts for one in last.values() if one.unit == COROSYNC), default=-inf)
+    pending = [one for one in last.values() if one.action == "starting" and since < one.ts <= at - MIN_UNIT_WAIT_S]
+    jobs = select_jobs([*pending, *(one for one in changes if one.ts > at)], "boot")
+    start = min((one.began for one in jobs if one.key == COROSYNC), default=inf)
+    holders = [one for one in jobs if one.began < at and 0 <= start - one.done <= ROUNDING_S]
+    return holders[0] if len(holders) == 1 else None
+
+
+def list_slow_units(failure: Failure) -> Iterator[Suspect]:
+    """Yield the unit that kept Corosync from starting on a node that was fenced as unseen.
+
+    The fencing cuts that boot short, so the end of the unit is usually that of the next boot.
+    """
+    store, finding = failure.store, failure.finding
+    own = (one for one in read_fencings(store) if one.is_startup and set(one.events) & set(finding.evidence))
+    fencing = next(own, None)
+    if fencing is None or (at := fencing.wanted) is None:
+        return
+    node = fencing.target
+    changes = read_unit_changes(store, node, at - LONGEST_BOOT_S, at + LONGEST_BOOT_S, with_mounts=True)
+    if (job := select_holder(changes, at)) is None:
+        return
+    began = max(one.ts for one in changes if one.action == "starting" and one.name == job.key and one.ts <= job.done)
+    name, seconds = job.step.name, job.done - began
+    claim = StartHeldUp(unit=name, seconds=seconds, **cite("inferred", job.step.proof, job.began, node))
+    deadtime = f"{(ceil(seconds / MINUTE_S) + 1) * MINUTE_S}s"
+    values = {"node": node, "name": describe_unit(name), "unit": job.step.unit, "value": deadtime}
+    yield Suspect(PROVEN, [claim], [look_up_name_first(make_remedy("free-corosync-start", node, values))])
