@@ -106,11 +106,6 @@ def find_systemd_stop(store: Store, subject: Subject) -> list[Telling]:
     return [Telling(line, MIN_CAUSE, is_cause=True) for line in own[-1:]]
 
 
-def find_agent_complaint(store: Store, resource: str, node: str | None, since: float, until: float) -> LogLine | None:
-    """Return the last warning or error that the agent of a resource logged on a node."""
-    return next(iter(list_agent_complaints(store, resource, node, since, until)), None)
-
-
 def list_agent_complaints(store: Store, resource: str, node: str | None, since: float, until: float) -> list[LogLine]:
     """Return the warnings and errors that the agent of a resource logged on a node, the last first."""
     lines = (line for line in map(unwrap, read_lines(store, node, since, until)) if names_any(line.program, [resource]))

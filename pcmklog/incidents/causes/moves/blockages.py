@@ -27,7 +27,7 @@ from pcmklog.incidents.causes.suspects.installation import advise_installation
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged
-from pcmklog.incidents.failures.ranking import find_agent_complaint
+from pcmklog.incidents.failures.ranking import list_agent_complaints
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -323,11 +323,8 @@ def _ask_about_value(case: Case, blockage: Blockage, reasons: Sequence[Reason]) 
     is_explained = setter is not None and bool(index_signs(store).get(setter.id))  # by the state of its copies
     questions = (WhyValue(setter.id, change.node, get_time(change)),) if setter and change and not is_explained else ()
     reason = next((one for one in reasons if one.kind == "no-promotion-score"), None)
-    if (
-        seen
-        and reason
-        and (line := find_agent_complaint(store, reason.resource, reason.node, seen - LEAD_UP_S, seen + LEAD_UP_S))
-    ):
-        support = cite("inferred", line.proof, line.ts, line.node)
-        return Link((ProgramLogged(role="clue", program=line.program, quote=line.message, **support),), questions)
+    if seen and reason:
+        for line in list_agent_complaints(store, reason.resource, reason.node, seen - LEAD_UP_S, seen + LEAD_UP_S)[:1]:
+            support = cite("inferred", line.proof, line.ts, line.node)
+            return Link((ProgramLogged(role="clue", program=line.program, quote=line.message, **support),), questions)
     return Link(questions=questions)

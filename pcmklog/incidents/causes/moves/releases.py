@@ -296,16 +296,10 @@ def _is_finished(store: Store, mismatch: Mismatch) -> bool:
     return len(last) == len(mismatch.nodes) and len({*last.values()}) == 1
 
 
-def select_suspects(symptom: Symptom, cleared: set[str]) -> list[UsualReason]:
-    """Return the suspects of a symptom that are not cleared."""
-    return [suspect for suspect in symptom.suspects if suspect not in cleared]
-
-
 def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], rolling: Mismatch | None) -> Link | None:
     """Return what the bundle does not rule out, with the commands that decide; `rolling` releases differ, but may."""
-    suspects = select_suspects(symptom, cleared)
     claims: list[AnyClaim] = [_claim_mismatch(rolling, None)] if rolling and symptom.suspects else []
-    suspects = [one for one in suspects if not (rolling and one == rolling.product)]
+    suspects = [one for one in symptom.suspects if one not in cleared and not (rolling and one == rolling.product)]
     claims += (conclude("NotRuledOut", _cite(finding), suspect=one) for one in suspects)
     tests = [test for one in suspects if (test := _load_table()["test"].get(one))]
     remedy = make_remedy("tell-suspects-apart", ABOUT)

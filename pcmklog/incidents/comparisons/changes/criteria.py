@@ -30,7 +30,7 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 
 MAX_ERRORS = 40  # different ones, of each failed operation or daemon
@@ -63,8 +63,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
         return _make_criteria_for_time(store, focus)
     failed, nodes = focus.failures[0], [one.node for one in focus.failures]
     candidates = list_candidates(store, nodes, failed.at + ROUNDING_S)
-    saved = find_input(store, failed.at) or find_input(store)
-    cib = load_cib(store, saved.source) if saved else None
+    cib = load_latest_cib(store, failed.at)
 
     logged = list_errors(store, focus.subjects)
     earlier = list_earlier_errors(store, logged)
