@@ -26,6 +26,7 @@ host; with a copied name two nodes share one name and one node id.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from ipaddress import ip_address
 from math import inf
 
@@ -36,6 +37,7 @@ from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
 from pcmklog.state.host.network.bound_addresses import find_own_entry
@@ -85,15 +87,9 @@ def nodename_mismatch(store: Store) -> Iterator[Finding]:
     """Report node names, ids and addresses that do not match the host, from the daemons' messages and the files."""
     said: dict[str | None, list[Row]] = group_rows(store.rows(SAID), "node")
     for node, rows in said.items():
-        yield Finding(
-            node,
-            f"The configuration does not match the host name of {node} ({clock(rows[0].ts)}): "
-            f"{rows[0].text.rstrip('.')}.",
-            at=rows[0].ts,
-            until=rows[-1].ts if rows[-1].ts != rows[0].ts else None,
-            evidence=tuple(row.id for row in rows[:12]),
-            extra={"rejection": rows[0].text.rstrip("."), "mismatched host": node or ""},
-        )
+        rejection = rows[0].text.rstrip(".")
+        title = f"The configuration does not match the host name of {node} ({clock(rows[0].ts)}): {rejection}."
+        yield replace(report_series(node, title, rows), extra={"rejection": rejection, "mismatched host": node or ""})
     yield from _loopback(store)
     logged = sorted(node.name for node in store.table("node") if node.has_logs and node.name not in said)
     hosts = [name for name in logged if load_event_times(store)[name].roles.keys() & MEMBER]

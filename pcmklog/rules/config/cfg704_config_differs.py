@@ -37,6 +37,7 @@ from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.config._builds import report_split
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -150,14 +151,8 @@ def _said(store: Store) -> Iterator[Finding]:
     """Where the files are not there, or are equal by now: what the daemons say of their peers' files."""
     kept: dict[str, list[Row]] = group_rows(store.rows(SAID), "node")
     for node, rows in kept.items():
-        yield Finding(
-            node,
-            _heard(node, rows[0]),
-            at=rows[0].ts,
-            until=rows[-1].ts if rows[-1].ts != rows[0].ts else None,
-            evidence=tuple(row.id for row in rows[:12]),
-            severity="critical" if rows[0].kind == "corosync.config_version_differs" else None,  # Corosync exits
-        )
+        has_exited = rows[0].kind == "corosync.config_version_differs"
+        yield replace(report_series(node, _heard(node, rows[0]), rows), severity="critical" if has_exited else None)
     for row in () if kept else store.rows(PLAIN):
         yield Finding(
             row.node,

@@ -23,6 +23,7 @@ daemons run as hacluster, not as root.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import EPISODE_GAP_S, SAME_RESULT_S
@@ -30,6 +31,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -94,17 +96,13 @@ def permission(store: Store) -> Iterator[Finding]:
             groups.append(group)
         group.append(event)
     for group in groups:
-        first, until = group[0], group[-1].ts
-        again = _count_repeats(group)
+        first, again = group[0], _count_repeats(group)
         what = "denied a client access" if first.kind == "corosync.client_denied" else "was denied access"
         # These lines identify only a user, so they do not show that the client was a cluster daemon.
         is_unknown_client = "uid" in first.fields and all(event.kind in OF_CLIENTS for event in group)
-        yield Finding(
-            first.node,
-            f"{first.daemon} {what} on {first.node} at {clock(first.ts)}: {first.text.rstrip('. ')}{again}.",
-            at=first.ts,
-            until=until if until != first.ts else None,
-            evidence=tuple(event.id for event in group[:12]),
+        title = f"{first.daemon} {what} on {first.node} at {clock(first.ts)}: {first.text.rstrip('. ')}{again}."
+        yield replace(
+            report_series(first.node, title, group),
             variant="unknown-client" if is_unknown_client else "",
             extra={"uid": first.fields["uid"]} if is_unknown_client else {},
         )

@@ -20,8 +20,10 @@ Pacemaker does not start on this node, because most of its daemons run as haclus
 
 from collections.abc import Iterator
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -48,20 +50,13 @@ WORDS = (
 )
 def user_missing(store: Store) -> Iterator[Finding]:
     """Report a missing cluster user or group, in one finding for each node."""
-    groups: dict[str | None, list[Event]] = {}
-    for event in store.events(*KINDS):
-        if event.kind == "corosync.config_error" and "user" not in event.text and "group" not in event.text:
-            continue
-        if any(word in event.text for word in WORDS):
-            groups.setdefault(event.node, []).append(event)
-    for node, events in groups.items():
-        first, until = events[0], events[-1].ts
-        again = f" ({times(len(events))})" if len(events) > 1 else ""
-        yield Finding(
-            node,
-            f"The cluster's user or group was missing on {node} at {clock(first.ts)}: "
-            f"{first.text.rstrip('. ')}{again}.",
-            at=first.ts,
-            until=until if until != first.ts else None,
-            evidence=tuple(event.id for event in events[:12]),
-        )
+    for node, events in group_rows(filter(_reports_missing_account, store.events(*KINDS)), "node").items():
+        first, again = events[0], f" ({times(len(events))})" if len(events) > 1 else ""
+        lead = f"The cluster's user or group was missing on {node} at {clock(first.ts)}"
+        yield report_series(node, f"{lead}: {first.text.rstrip('. ')}{again}.", events)
+
+
+def _reports_missing_account(event: Event) -> bool:
+    if event.kind == "corosync.config_error" and "user" not in event.text and "group" not in event.text:
+        return False
+    return any(word in event.text for word in WORDS)

@@ -19,12 +19,14 @@ releases shut down instead.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import pairwise
 
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
@@ -82,15 +84,8 @@ def duplicate_node_name(store: Store) -> Iterator[Finding]:
 def _said(store: Store) -> Iterator[tuple[Finding, str]]:
     for name, rows in group_rows(store.rows(SAID), "name").items():
         nodes = tuple(config_files.drop_empty_and_repeated(row.node for row in rows))
-        finding = Finding(
-            name,
-            f"Two nodes use the name {name} according to {listing(nodes) or 'the log'} ({clock(rows[0].ts)}).",
-            at=rows[0].ts,
-            until=rows[-1].ts if rows[-1].ts != rows[0].ts else None,
-            evidence=tuple(row.id for row in rows[:12]),
-            nodes=nodes,
-        )
-        yield finding, name
+        title = f"Two nodes use the name {name} according to {listing(nodes) or 'the log'} ({clock(rows[0].ts)})."
+        yield replace(report_series(name, title, rows), nodes=nodes), name
 
 
 def _called(store: Store) -> Iterator[tuple[Finding, str]]:

@@ -28,6 +28,7 @@ from pcmklog.common.windows import EPISODE_GAP_S, LEAD_UP_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
@@ -244,11 +245,5 @@ def _find_waits_for_corosync(store: Store) -> Iterator[Finding]:
     for node, tries in split_episodes(store, store.events("pmxcfs.no_messaging"), EPISODE_GAP_S):
         first, last = tries[0].ts, tries[-1].ts
         if last - first >= PMXCFS_WAIT_S:
-            yield Finding(
-                node,
-                f"Corosync did not run on {node} from {clock(first)} for at least {duration(last - first)}: "
-                "its cluster file system was cut off.",
-                at=first,
-                until=last,
-                evidence=tuple(event.id for event in tries[:12]),
-            )
+            lead = f"Corosync did not run on {node} from {clock(first)} for at least {duration(last - first)}"
+            yield report_series(node, f"{lead}: its cluster file system was cut off.", tries)

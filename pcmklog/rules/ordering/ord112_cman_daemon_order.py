@@ -18,12 +18,14 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import inf
 
 from pcmklog.common.windows import ROUNDING_S
 from pcmklog.database.rows import group_rows
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -116,16 +118,9 @@ def _failed_before_quorum(start: Row, refusals: list[Row]) -> bool:
 
 def _refused(store: Store) -> Iterator[Finding]:
     for node, rows in group_rows(store.rows(REFUSED, list(DAEMONS)), "node").items():
-        first, last = rows[0], rows[-1]
-        yield Finding(
-            node,
-            f"{listing(row.daemon for row in rows)} on {node} could not use CMAN at {clock(first.ts)} "
-            "because CMAN or its fence domain was not ready.",
-            at=first.ts,
-            until=last.ts if last.ts != first.ts else None,
-            evidence=tuple(row.id for row in rows[:20]),
-            extra={SAYS_WHY: ""},
-        )
+        lead = f"{listing(row.daemon for row in rows)} on {node} could not use CMAN at {clock(rows[0].ts)}"
+        title = f"{lead} because CMAN or its fence domain was not ready."
+        yield replace(report_series(node, title, rows, max_evidence=20), extra={SAYS_WHY: ""})
 
 
 def _left(store: Store) -> Iterator[Finding]:

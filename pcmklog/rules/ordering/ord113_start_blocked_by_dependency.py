@@ -23,6 +23,7 @@ otherwise the network, sbd or a file system.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import inf
 
 from pcmklog.common.times import is_after, keep_dated_events
@@ -32,6 +33,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.disruptions import split_episodes
@@ -89,15 +91,10 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
 
 def _refused(node: str, group: list[DatedEvent]) -> Finding:
     """What sbd or an init script says itself, where no systemd tells what it held up."""
-    first, last = group[0], group[-1]
-    return Finding(
-        node,
-        f"{first.daemon} on {node} refused to start at {clock(first.ts)}: {first.text.rstrip('. ')}.",
-        at=first.ts,
-        until=last.ts if last.ts != first.ts else None,
-        evidence=tuple(event.id for event in group),
-        variant="network-manager" if "Network Manager" in first.text else "",
-    )
+    first = group[0]
+    title = f"{first.daemon} on {node} refused to start at {clock(first.ts)}: {first.text.rstrip('. ')}."
+    variant = "network-manager" if "Network Manager" in first.text else ""
+    return replace(report_series(node, title, group, max_evidence=len(group)), variant=variant)
 
 
 def _name(event: Event) -> str | None:

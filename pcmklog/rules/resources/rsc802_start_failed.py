@@ -17,10 +17,12 @@ to keep the resource off that node until the failure is cleaned up.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.resources._operations import READS, advise_on_denial, group_episodes, quote_bare_output
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED, find_failures
@@ -48,16 +50,9 @@ def _given_up(store: Store) -> Iterator[Finding]:
     for resource, lines in groups.items():
         if resource not in known:
             at, node = lines[0].ts, lines[0].node
-            yield Finding(
-                node,
-                f"Proxmox HA gave up on {resource} at {clock(at)} (error state), according to {node}.",
-                at=at,
-                until=lines[-1].ts if lines[-1].ts != at else None,
-                evidence=tuple(event.id for event in lines[:12]),
-                extra={"resource": resource},
-                resources=(resource,),
-                variant="proxmox-gave-up",
-            )
+            title = f"Proxmox HA gave up on {resource} at {clock(at)} (error state), according to {node}."
+            finding = report_series(node, title, lines)
+            yield replace(finding, extra={"resource": resource}, resources=(resource,), variant="proxmox-gave-up")
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

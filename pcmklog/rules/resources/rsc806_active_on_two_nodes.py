@@ -34,6 +34,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
 from pcmklog.state.resources.occupancy import find_double_starts
@@ -167,12 +168,5 @@ def _named(resources: Iterable[str]) -> dict[str, str]:
 def _owned_twice(store: Store) -> Iterator[Finding]:
     """What Heartbeat says when both nodes claim the same resources."""
     for node, lines in group_episodes(store.events("heartbeat.resources_owned_twice"), BURST_GAP_S):
-        yield Finding(
-            None,
-            f"Both nodes held the same resource groups at {clock(lines[0].ts)}, according to {node}.",
-            at=lines[0].ts,
-            until=lines[-1].ts if lines[-1].ts != lines[0].ts else None,
-            evidence=tuple(event.id for event in lines[:12]),
-            nodes=(node,),
-            variant="heartbeat",
-        )
+        title = f"Both nodes held the same resource groups at {clock(lines[0].ts)}, according to {node}."
+        yield replace(report_series(None, title, lines), nodes=(node,), variant="heartbeat")

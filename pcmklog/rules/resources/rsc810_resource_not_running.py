@@ -38,6 +38,7 @@ The service is down, and the cluster does not start it by itself.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
 from pcmklog.common.windows import AFTERMATH_S
@@ -45,6 +46,7 @@ from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.resources._blocked import (
     report_blockage,
     report_cluster_stop,
@@ -255,17 +257,9 @@ def _unrecovered(store: Store) -> Iterator[Finding]:
     for event in store.events("ha.recovery_failed"):
         groups.setdefault(event.fields.get("rsc", "a service"), []).append(event)
     for resource, lines in groups.items():
-        at = lines[0].ts
-        lost = lines[0].fields.get("source")
-        yield Finding(
-            None,
-            f"{resource} was not running at {clock(at)}: {lost} was fenced, and Proxmox HA found no other node for it.",
-            at=at,
-            until=lines[-1].ts if lines[-1].ts != at else None,
-            evidence=tuple(event.id for event in lines[:MAX_REPEATS]),
-            resources=(resource,),
-            variant="not-recovered",
-        )
+        lead = f"{resource} was not running at {clock(lines[0].ts)}"
+        title = f"{lead}: {lines[0].fields.get('source')} was fenced, and Proxmox HA found no other node for it."
+        yield replace(report_series(None, title, lines), resources=(resource,), variant="not-recovered")
 
 
 def find_stopped_resources(facts: list[Stated]) -> list[Stated]:

@@ -33,6 +33,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.resources._drbd import name_volume
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
@@ -80,16 +81,12 @@ def _changes(store: Store) -> Iterator[Finding]:
     for event in store.events("drbd.change_aborted"):
         groups.setdefault((event.node, name_volume(event.fields.get("device", ""))), []).append(event)
     for (node, name), group in groups.items():
-        first, last = group[0], group[-1]
         where = f" on {node}" if node else ""
-        when = f" at {clock(first.ts)}" if first.ts is not None else ""
+        when = f" at {clock(group[0].ts)}" if group[0].ts is not None else ""
         often = f" ({times(len(group))})" if len(group) > 1 else ""
-        yield Finding(
-            node,
-            f"DRBD resource {name}{where} could not change its state{when}{often}: its peers did not answer in time.",
-            at=first.ts,
-            until=last.ts if last.ts != first.ts else None,
-            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
+        lead = f"DRBD resource {name}{where} could not change its state{when}{often}"
+        yield replace(
+            report_series(node, f"{lead}: its peers did not answer in time.", group),
             severity="warning",
             explanation="Until the nodes agree, the resource does not connect and cannot be promoted or taken down.",
             extra={"resource": name},

@@ -19,6 +19,7 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BURST_GAP_S
@@ -26,6 +27,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
@@ -55,12 +57,9 @@ def segfault(store: Store) -> Iterator[Finding]:
         program = _name_program(group[0])
         count = f" {times(len(group))}, first" if len(group) > 1 else ""
         ours = _is_ours(program)
-        yield Finding(
-            node,
-            f"{program} crashed on {node}{count} at {clock(group[0].ts)} (segmentation fault).",
-            at=group[0].ts,
-            until=group[-1].ts if group[-1].ts != group[0].ts else None,
-            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
+        title = f"{program} crashed on {node}{count} at {clock(group[0].ts)} (segmentation fault)."
+        yield replace(
+            report_series(node, title, group),
             severity=None if ours else "warning",
             explanation="" if ours else OTHER,
             daemon=program,
@@ -90,12 +89,9 @@ def _describe_library(library: str, group: Sequence[Event]) -> Finding:
     first, programs = group[0], {_name_program(event) for event in group}
     began, ended = clock(first.ts), clock(group[-1].ts)
     when = f"at {began}" if began == ended else f"between {began} and {ended}"
-    return Finding(
-        first.node,
-        f"{len(programs)} programs crashed in {library} on {first.node} {when} ({len(group)} segmentation faults).",
-        at=first.ts,
-        until=group[-1].ts if group[-1].ts != first.ts else None,
-        evidence=tuple(event.id for event in group[: 3 * MAX_REPEATS]),
+    title = f"{len(programs)} programs crashed in {library} on {first.node} {when} ({len(group)} segmentation faults)."
+    return replace(
+        report_series(first.node, title, group, max_evidence=3 * MAX_REPEATS),
         severity=None if any(map(_is_ours, programs)) else "warning",
         confidence=0.97,  # the kernel names the library for each of the crashes
         extra={"library": library},

@@ -25,6 +25,7 @@ The machine is reset without stopping its resources as soon as the watchdog time
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.common.spans import split_runs
 from pcmklog.common.times import measure_gap
@@ -34,6 +35,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.series import report_series
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock
 
@@ -112,14 +114,8 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
             if expired := next((row for row in group if row.kind == "pve.watchdog_expired"), None):
                 why = "ended without closing it" if "did not stop" in expired.text else "no longer renewed it"
                 what = f"left to reset the machine at {clock(expired.ts)}: Proxmox HA {why}"
-            yield Finding(
-                node,
-                f"The watchdog of {node} was {what}.",
-                at=group[0].ts,
-                until=group[-1].ts if group[-1].ts != group[0].ts else None,
-                evidence=tuple(row.id for row in group[:MAX_REPEATS]),
-                extra={"unwatched host": node or ""},
-            )
+            finding = report_series(node, f"The watchdog of {node} was {what}.", group)
+            yield replace(finding, extra={"unwatched host": node or ""})
 
 
 def _at_shutdown(store: Store, row: Row) -> bool:

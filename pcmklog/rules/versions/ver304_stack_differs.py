@@ -22,11 +22,14 @@ cannot exchange messages with Pacemaker on another stack.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import inf
 
 from pcmklog.common.times import find_latest, is_after, is_before, unknown_first
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.versions._mixtures import describe_period
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -103,20 +106,11 @@ def stack_differs(store: Store) -> Iterator[Finding]:
     if pairs:
         yield _finding(store, pairs, symptoms)
         return
-    groups: dict[tuple[str | None, str | None], list[Row]] = {}
-    for row in symptoms:
-        if row.strange and row.ts is not None:
-            groups.setdefault((row.node, row.member), []).append(row)
-    for (node, _), rows in groups.items():
+    strange = (row for row in symptoms if row.strange and row.ts is not None)
+    for (node, _), rows in group_rows(strange, "node", "member").items():
         if len(rows) >= ALONE and rows[-1].ts - rows[0].ts >= MIN_MISMATCH_S:
-            yield Finding(
-                node,
-                f"A member of {node}'s cluster runs another cluster stack (since {clock(rows[0].ts)}).",
-                at=rows[0].ts,
-                until=rows[-1].ts,
-                evidence=tuple(row.id for row in rows[:12]),
-                confidence=0.7,
-            )
+            title = f"A member of {node}'s cluster runs another cluster stack (since {clock(rows[0].ts)})."
+            yield replace(report_series(node, title, rows), confidence=0.7)
             return
 
 

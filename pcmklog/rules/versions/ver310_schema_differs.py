@@ -19,10 +19,12 @@ schema of the cluster cannot join.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.common.times import is_at_or_after, is_at_or_before
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import is_dropped_schema
 from pcmklog.state.releases.gates import list_refusals, select_gates
@@ -73,16 +75,13 @@ def schema_differs(store: Store) -> Iterator[Finding]:
     of_unknown_schemas = {refusal.event.id for refusal in list_refusals(store, certain)}
     yield from (_report_latest(store, rows[0]) for rows in latest.values())
     for rows in (part for own in groups.values() for part in _split_by_release(store, own)):
-        node, first, until = rows[0].node, rows[0], rows[-1].ts
+        node, first = rows[0].node, rows[0]
         key = "schema" if first.id in of_unknown_schemas else "used schema"
         schema = _name_schema(store, first) if first.used_schema == "unknown" else first.used_schema
         again = f" ({times(len(rows))})" if len(rows) > 1 else ""
-        yield Finding(
-            node,
-            f"The CIB on {node} did not match its schema at {clock(first.ts)}: {first.text.rstrip('.')}{again}.",
-            at=first.ts,
-            until=until if until != first.ts else None,
-            evidence=tuple(row.id for row in rows[:12]),
+        title = f"The CIB on {node} did not match its schema at {clock(first.ts)}: {first.text.rstrip('.')}{again}."
+        yield replace(
+            report_series(node, title, rows),
             severity="error" if any(row.kind != "cib.upgrade_refused" for row in rows) else None,
             extra={"rejection": first.text.rstrip(".")}
             | ({key: schema, "reader": first.reader or ""} if first.used_schema else {}),

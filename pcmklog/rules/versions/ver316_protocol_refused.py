@@ -15,17 +15,18 @@ daemon that sent it can fail or hang.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.series import report_series
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.releases.gates import list_kinds, list_refusals, select_gates
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 GATES = select_gates("VER316")
-MAX_EVIDENCE = 12
 
 
 @rule("VER316", "protocol-refused", "error", reads=(*list_kinds(GATES), "pacemakerd.started"))
@@ -35,13 +36,8 @@ def protocol_refused(store: Store) -> Iterator[Finding]:
     for gate in GATES:
         events = [refusal.event for refusal in refusals if refusal.gate is gate]
         for node, episode in split_episodes(store, events, RETRY_GAP_S):
-            first = episode[0]
-            yield Finding(
-                node,
-                _write_title(node, episode),
-                at=first.ts,
-                until=episode[-1].ts if episode[-1].ts != first.ts else None,
-                evidence=tuple(event.id for event in episode[:MAX_EVIDENCE]),
+            yield replace(
+                report_series(node, _write_title(node, episode), episode),
                 severity="warning" if gate.is_tolerated else None,
                 variant=gate.name if gate.is_tolerated else "",
             )
