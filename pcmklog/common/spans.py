@@ -1,6 +1,6 @@
 """Join what lies close together: ranges that overlap, and items that follow each other."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 
 Span = tuple[float, float]
 
@@ -28,4 +28,19 @@ def split_runs[Item](items: Iterable[Item], continues: Callable[[Item, Item], bo
             runs[-1].append(item)
         else:
             runs.append([item])
+    return runs
+
+
+def group_runs[Item](
+    items: Iterable[Item], key: Callable[[Item], Hashable], continues: Callable[[Item, Item], bool]
+) -> list[list[Item]]:
+    """Return the runs among the items that have the same key, in the order in which the runs begin."""
+    runs: list[list[Item]] = []
+    latest: dict[Hashable, list[Item]] = {}
+    for item in items:
+        run = latest.get(key(item))
+        if run is None or not continues(run[-1], item):
+            run = latest[key(item)] = []
+            runs.append(run)
+        run.append(item)
     return runs

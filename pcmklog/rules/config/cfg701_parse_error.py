@@ -87,6 +87,8 @@ def parse_error(store: Store) -> Iterator[Finding]:
     """Report starts that failed on an invalid configuration, then files that would make a start fail."""
     told: set[str | None] = set()
     for group in _attempts(store):
+        if any(OTHERS.search(event.text) for event in group):
+            continue
         first = group[0]
         told.add(first.node)
         echoes: list[Row] = []
@@ -135,23 +137,15 @@ def _attempts(store: Store) -> Iterator[list[Event]]:
         if event.kind == "corosync.failed" and event.fields.get("status") not in STATUS:
             continue
         group = open_ones.get(event.node)
-        if group and measure_gap(group[0].ts, event.ts) <= SAME_ATTEMPT_S and event.kind == "corosync.failed":
-            group.append(event)
-            yield from _own(open_ones.pop(event.node))
-            continue
         if group and measure_gap(group[0].ts, event.ts) <= SAME_ATTEMPT_S:
             group.append(event)
+            if event.kind == "corosync.failed":  # the exit ends the attempt
+                yield open_ones.pop(event.node)
             continue
         if group:
-            yield from _own(group)
+            yield group
         open_ones[event.node] = [event]
-    for group in open_ones.values():
-        yield from _own(group)
-
-
-def _own(group: list[Event]) -> Iterator[list[Event]]:
-    if not any(OTHERS.search(event.text) for event in group):
-        yield group
+    yield from open_ones.values()
 
 
 def _quote_rejection(event: Event) -> dict[str, str]:

@@ -24,7 +24,9 @@ daemons run as hacluster, not as root.
 
 from collections.abc import Iterator
 from dataclasses import replace
+from operator import attrgetter
 
+from pcmklog.common.spans import group_runs
 from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import EPISODE_GAP_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
@@ -73,8 +75,6 @@ FIRST_USER_ID = 1000  # packages create their accounts below it
 )
 def permission(store: Store) -> Iterator[Finding]:
     """Report daemons that were denied access, in one finding for each node and episode."""
-    groups: list[list[Event]] = []
-    last: dict[str | None, list[Event]] = {}
     bystanders = _list_bystanders(store)
     for node, events in group_rows(bystanders, "node").items():
         yield Finding(
@@ -87,15 +87,8 @@ def permission(store: Store) -> Iterator[Finding]:
             variant="other-client",
         )
     excused = {event.id for event in bystanders}
-    for event in store.events(*ALWAYS, *WITH_REASON):
-        if event.id in excused or not _denied(event):
-            continue
-        group = last.get(event.node)
-        if group is None or measure_gap(group[-1].ts, event.ts) > EPISODE_GAP_S:
-            group = last[event.node] = []
-            groups.append(group)
-        group.append(event)
-    for group in groups:
+    denials = (event for event in store.events(*ALWAYS, *WITH_REASON) if event.id not in excused and _denied(event))
+    for group in group_runs(denials, attrgetter("node"), lambda a, b: measure_gap(a.ts, b.ts) <= EPISODE_GAP_S):
         first, again = group[0], _count_repeats(group)
         what = "denied a client access" if first.kind == "corosync.client_denied" else "was denied access"
         # These lines identify only a user, so they do not show that the client was a cluster daemon.

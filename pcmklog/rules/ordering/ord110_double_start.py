@@ -19,7 +19,9 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 """
 
 from collections.abc import Iterator
+from operator import attrgetter
 
+from pcmklog.common.spans import group_runs
 from pcmklog.common.windows import EPISODE_GAP_S, ROUNDING_S
 from pcmklog.model import DatedEvent, Event, Finding, Line
 from pcmklog.rule import rule
@@ -74,15 +76,8 @@ _daemons = {role: make_run_lookup(RUNNING.format(role)) for role in ("messaging"
 )
 def double_start(store: Store) -> Iterator[Finding]:
     """Report starts that were refused because the daemon was running; consecutive ones of a daemon are one finding."""
-    groups: list[list[DatedEvent]] = []
-    for event in store.dated_events(*KINDS):
-        if event.node is None or not _refusal(event):
-            continue
-        same = next((group for group in reversed(groups) if _one_story(group[-1], event)), None)
-        if same is None:
-            groups.append([event])
-        else:
-            same.append(event)
+    refusals = (event for event in store.dated_events(*KINDS) if event.node is not None and _refusal(event))
+    groups = group_runs(refusals, attrgetter("node", "daemon"), lambda last, event: event.ts - last.ts < EPISODE_GAP_S)
     said = _attempts(store, [event for group in groups for event in group])
     yield from (_finding(store, group, said) for group in groups)
     for node, both in split_episodes(store, _list_remote_hints(store), EPISODE_GAP_S):
@@ -110,10 +105,6 @@ def _refusal(event: Event) -> bool:
     if event.kind in ("cman.start_failed", "daemon.already_running"):
         return "already" in event.text
     return event.kind == "corosync.duplicate" or event.daemon == "pacemakerd"
-
-
-def _one_story(before: DatedEvent, event: DatedEvent) -> bool:
-    return before.node == event.node and before.daemon == event.daemon and event.ts - before.ts < EPISODE_GAP_S
 
 
 def _attempts(store: Store, refused: list[DatedEvent]) -> dict[int, list[int]]:

@@ -18,14 +18,11 @@ to be restarted.
    later.
 """
 
-from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator
-from operator import attrgetter
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.common.windows import LONGEST_SHUTDOWN_S
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import group_rows
 from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import find_pid_reuse
@@ -100,14 +97,14 @@ def _find_latest_end(store: Store, stop: DatedEvent) -> float:
 
 def _told(store: Store) -> Iterator[Finding]:
     """A controller that is told to stop though its node has just been started: an older request is still in force."""
-    starts = _by_node(store.dated_events("pacemakerd.started", "daemon.started", "attrd.erased"))
-    stops = _by_node(store.dated_events("pacemakerd.stopping"))
+    starts = TimeIndex(store.events("pacemakerd.started", "daemon.started", "attrd.erased"))
+    stops = TimeIndex(store.events("pacemakerd.stopping"))
     for told in store.dated_events("controller.stop_unexpected"):
         if told.node is None or told.text.startswith("Ignoring"):
             continue
-        recent = _between(starts.get(told.node, []), told.ts - STALE_REQUEST_S, told.ts)
+        recent = starts.between([told.node], told.ts - STALE_REQUEST_S, told.ts)
         start = max(recent, key=lambda event: event.id, default=None)
-        if start is None or _between(stops.get(told.node, []), start.ts, told.ts):
+        if start is None or stops.has(told.node, start.ts, told.ts):
             continue
         asked = _requests(store).last(told.node, start.ts)
         why = f". The shutdown attribute written at {clock(asked.ts)} was apparently still set" if asked else ""
@@ -132,15 +129,6 @@ def _requests(store: Store) -> TimeIndex:
         for event in events
         if event.fields.get("new", "").lstrip("0").isdigit()
     )
-
-
-def _by_node(events: Iterable[DatedEvent]) -> dict[str, list[DatedEvent]]:
-    """The events that have a time, by node, in the order of time."""
-    return group_rows((event for event in events if event.node is not None), "node")
-
-
-def _between(events: list[DatedEvent], low: float, high: float) -> list[DatedEvent]:
-    return events[bisect_left(events, low, key=attrgetter("ts")) : bisect_right(events, high, key=attrgetter("ts"))]
 
 
 def _overlaps(store: Store) -> Iterator[Overlap]:

@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.database.rows import sort_rows
+from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import DatedEvent, Event, Finding
 from pcmklog.rule import rule
@@ -63,11 +63,8 @@ def election_loop(store: Store) -> Iterator[Finding]:
     for row in sort_rows(store.table("life"), "began"):
         if row.role in ("controller", "messaging") and row.began is not None:
             begun.setdefault(row.node, []).append(row.began)
-    states: dict[str, list[DatedEvent]] = {}
-    for event in store.dated_events("controller.state"):
-        if event.node is not None:
-            states.setdefault(event.node, []).append(event)
-    for node, events in states.items():
+    states = (event for event in store.dated_events("controller.state") if event.node is not None)
+    for node, events in group_rows(states, "node").items():
         elections = [event for event in events if event.fields.get("to") == "S_ELECTION"]
         changes = [anywhere, own.get(node, [])]
         loops = [loop for loop in _loops(elections, changes, begun.get(node, [])) if len(loop) >= MANY]

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.spans import split_runs
 from pcmklog.common.times import unknown_last
 from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import (
@@ -58,19 +59,13 @@ def is_declared(fact: Stated) -> bool:
 
 def failed_operations(store: Store, wanted: Callable[[Stated], bool]) -> Iterator[Candidate]:
     """Yield some of the failed operations, by node, operation and episode."""
-    groups: dict[tuple[str, str, bool], list[list[Stated]]] = {}
+    groups: dict[tuple[str, str, bool], list[Stated]] = {}
     for fact in sorted(filter(wanted, facts_about(store, "operation")), key=lambda f: unknown_last(f.ts)):
         node = fact.node or fact.host or ""  # what a person tried ran where it was typed
-        episodes = groups.setdefault(
-            (node, DECLARED if is_declared(fact) else fact.action, is_left_to_logs(store, fact)), []
-        )
-        last = episodes[-1][-1].ts if episodes else None
-        if episodes and (fact.ts is None or last is None or fact.ts - last < EPISODE_GAP_S):
-            episodes[-1].append(fact)
-        else:
-            episodes.append([fact])
-    for (node, _, _), episodes in groups.items():
-        for episode in episodes:
+        action = DECLARED if is_declared(fact) else fact.action
+        groups.setdefault((node, action, is_left_to_logs(store, fact)), []).append(fact)
+    for (node, _, _), facts in groups.items():
+        for episode in split_runs(facts, lambda a, b: a.ts is None or b.ts is None or b.ts - a.ts < EPISODE_GAP_S):
             candidate = status_candidate(store, episode[0], _build_finding(store, node, episode), same_resources=True)
             yield candidate._replace(order=(FIRST, 0))
 

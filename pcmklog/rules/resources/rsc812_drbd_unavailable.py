@@ -26,6 +26,7 @@ become read-only, and services on it hang or stop. Without its local disk a node
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.common.spans import split_runs
 from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import EPISODE_GAP_S
 from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate, status_finding
@@ -59,17 +60,14 @@ def drbd_unavailable(store: Store) -> Iterator[Finding]:
     """Report DRBD without quorum or disks, once for each node, resource and episode."""
     gained = list(store.events("drbd.quorum_gained"))
     down = [event for event in store.events("drbd.connection") if event.fields.get("to") == "Disconnecting"]
-    groups: dict[tuple[str | None, str, bool], list[list[Event]]] = {}
+    groups: dict[tuple[str | None, str, bool], list[Event]] = {}
     for event in store.events(*LOST):
         name, quorum = name_volume(event.fields.get("device", "")), event.kind == "drbd.quorum_lost"
         if quorum and any(_same(event, other, name) and _near(event, other, DRBD_DOWN_S) for other in down):
             continue
-        mine = groups.setdefault((event.node, name, quorum), [])
-        if mine and _near(mine[-1][-1], event, EPISODE_GAP_S):
-            mine[-1].append(event)
-        else:
-            mine.append([event])
-    for (_, name, quorum), episodes in groups.items():
+        groups.setdefault((event.node, name, quorum), []).append(event)
+    for (_, name, quorum), events in groups.items():
+        episodes = split_runs(events, lambda last, event: _near(last, event, EPISODE_GAP_S))
         yield from (_finding(name, episode, gained if quorum else None) for episode in episodes)
     yield from _connections(store)
     yield from _changes(store)

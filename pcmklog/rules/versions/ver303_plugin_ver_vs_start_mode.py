@@ -25,6 +25,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -81,18 +82,8 @@ def _before(store: Store, node: str, ts: float) -> list[int]:
 
 
 def _started_under_v0(store: Store) -> Iterator[Finding]:
-    last: dict[str, list[tuple[float, int]]] = {}
-    groups: list[tuple[str, list[tuple[float, int]]]] = []
-    for event in store.events("pacemakerd.needs_plugin_v1"):
-        if event.node is None or event.ts is None:
-            continue
-        group = last.get(event.node)
-        if group is None or event.ts - group[-1][0] > RETRY_GAP_S:
-            group = last[event.node] = []
-            groups.append((event.node, group))
-        group.append((event.ts, event.id))
-    for node, group in groups:
-        first, until = group[0][0], group[-1][0]
+    for node, group in group_episodes(store.events("pacemakerd.needs_plugin_v1"), RETRY_GAP_S):
+        first, until = group[0].ts, group[-1].ts
         again = f" ({times(len(group))})" if len(group) > 1 else ""
         yield Finding(
             node,
@@ -101,7 +92,7 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
             at=first,
             until=until if until > first else None,
             evidence=(
-                *(i for _, i in group),
+                *(event.id for event in group),
                 *_before(store, node, first),
                 *config_files.locate_plugin_blocks(store, [node]),
             ),

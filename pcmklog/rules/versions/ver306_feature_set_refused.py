@@ -24,6 +24,7 @@ only join a DC whose feature set is not newer than its own.
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.spans import group_runs
 from pcmklog.common.times import measure_gap
 from pcmklog.common.windows import RETRY_GAP_S
 from pcmklog.database.near import index_by_time
@@ -47,21 +48,13 @@ _echoes = index_by_time(ECHOES)
 @rule("VER306", "feature-set-refused", "error", reads=(*KINDS, "dc.set", "join.refused", "executor.version_refused"))
 def feature_set_refused(store: Store) -> Iterator[Finding]:
     """Report nodes that were refused for their CRM feature set, in one finding for each node and episode."""
-    groups: list[tuple[str | None, list[Event]]] = []
-    last: dict[str | None, list[Event]] = {}
     pushed = _find_pushed(store)
     own = [one for one in store.events(*KINDS) if one.id in pushed and pushed[one.id].origin == one.node]
     for node, attempts in split_episodes(store, own, RETRY_GAP_S):
         yield _report_push(node, attempts, pushed[attempts[0].id])
-    for event in (one for one in store.events(*KINDS) if one.id not in pushed):
-        subject = _subject(event)
-        group = last.get(subject)
-        if group is None or measure_gap(group[-1].ts, event.ts) > RETRY_GAP_S:
-            group = last[subject] = []
-            groups.append((subject, group))
-        group.append(event)
-    for subject, group in groups:
-        yield _finding(store, subject, group)
+    refusals = (event for event in store.events(*KINDS) if event.id not in pushed)
+    for group in group_runs(refusals, _subject, lambda last, event: measure_gap(last.ts, event.ts) <= RETRY_GAP_S):
+        yield _finding(store, _subject(group[0]), group)
     for node, refused in split_episodes(store, store.events("executor.version_refused"), RETRY_GAP_S):
         yield _executor(node, refused)
 
