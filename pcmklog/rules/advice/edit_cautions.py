@@ -5,15 +5,16 @@ rule.  state/placement/edit_effects.py makes the prediction.
 """
 
 from collections.abc import Collection, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pcmklog.common import packaged
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.software.facts import find_software
+from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.edits import CLEAR_MOVES, SET_COROSYNC, UNKNOWN_EDIT, Edit, EditCautions, describe_without_cib
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.interruptions import map_hosts
-from pcmklog.rules.advice.resource_cautions import PLAIN, Reach, describe_obstacles, describe_reach
+from pcmklog.rules.advice.resource_cautions import Reach, describe_obstacles, describe_reach, make_plain
 from pcmklog.state.placement.consequences import name_service
 from pcmklog.state.placement.edit_effects import Effects, predict_effects
 from pcmklog.state.placement.history import explain_cib
@@ -64,7 +65,7 @@ class Forecaster:
         reach = Reach(effects.starts | effects.interrupted - effects.stops, effects.interrupted)
         precautions = [*describe_obstacles(reach, self.state), *describe_reach(reach, self.state)]
         if effects.retries:
-            precautions.insert(0, _fill(_load_words()["edit"]["retries"], sorted(effects.retries)))
+            precautions.insert(0, _fill(load_cautions()["edit"]["retries"], sorted(effects.retries)))
         return EditCautions(tuple(interruptions), tuple(precautions), bool(effects.retries))
 
     def _predict(self, edits: tuple[Edit, ...], earlier: tuple[Edit, ...]) -> Effects:
@@ -105,7 +106,7 @@ class Forecaster:
             name_service(placement.cib, name) for name in map_hosts(placement, self.state).keys() - effects.interrupted
         }
         if kinds := [kind for kind in list_unmodelled(placement.cib, others) if kind in UNMODELLED]:
-            words = _load_words()["unmodelled"]
+            words = load_cautions()["unmodelled"]
             constructs = listing(words["construct"][kind] for kind in kinds)
             yield fill_placeholders(words["others" if effects.interrupted else "alone"], {"constructs": constructs})
 
@@ -166,7 +167,7 @@ def _list_awaited(cib: Cib, edits: Sequence[Edit], running: Collection[str], eff
 
 def _describe_interruptions(cib: Cib, effects: Effects, known: Collection[str]) -> Iterator[str]:
     """Yield a caution for each kind of interruption.  A resource appears only under the most severe kind."""
-    words, general = _load_words()["interruption"], packaged.table("pcmklog.rules.advice", "hazards.toml")
+    words, general = load_cautions()["interruption"], packaged.table("pcmklog.rules.advice", "hazards.toml")
     moving = general["announcement"]["moves"] if effects.moves.difference(known) else words["restarts"]
     named = set(known)
     for sentence, units in (
@@ -187,9 +188,5 @@ def _name_services(cib: Cib, units: frozenset[str]) -> list[str]:
     return sorted({service if units.issuperset(cib.units(service)) else name for name, service in services.items()})
 
 
-def _load_words() -> dict[str, Any]:
-    return packaged.table("pcmklog.rules.advice", "cautions.toml")
-
-
 def _fill(sentence: str, names: Sequence[str]) -> str:
-    return fill_placeholders(sentence, {"names": " ".join(list_first(names, MAX_NAMED).translate(PLAIN).split())})
+    return fill_placeholders(sentence, {"names": make_plain(list_first(names, MAX_NAMED))})

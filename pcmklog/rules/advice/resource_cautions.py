@@ -10,6 +10,7 @@ from pcmklog.common import packaged
 from pcmklog.common.text_fit import shorten_at_word
 from pcmklog.model import Goal
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED
+from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, map_hosts
 from pcmklog.rules.advice.runbook import (
@@ -38,7 +39,6 @@ VOLATILE_TYPES = ("tmpfs", "ramfs")
 STARTING = ("moves", "checks", "restarts", "fencing")
 """The announcements of the runbooks after which the cluster can start resources."""
 RESOURCE_ENABLED = "resource-enabled"
-PLAIN = str.maketrans("`[]<>", "'()()")  # nothing from a bundle may pass for a command, a mark or a placeholder
 
 
 class Reach(NamedTuple):
@@ -226,9 +226,14 @@ def _list_names(names: Iterable[str]) -> str:
     return list_first(sorted(names), MAX_NAMED)
 
 
+def make_plain(text: str) -> str:
+    """Return a text from a bundle so that no part of it can pass for a command, a mark or a placeholder."""
+    return " ".join(text.translate(str.maketrans("`[]<>", "'()()")).split())
+
+
 def _fill(key: str, **values: str) -> str:
-    sentence = packaged.table("pcmklog.rules.advice", "cautions.toml")["resource"][key]
-    return fill_placeholders(sentence, {name: " ".join(text.translate(PLAIN).split()) for name, text in values.items()})
+    sentence = load_cautions()["resource"][key]
+    return fill_placeholders(sentence, {name: make_plain(text) for name, text in values.items()})
 
 
 def list_preparations(goal: Goal, state: FinalState) -> Iterator[tuple[str, Mapping[str, str]]]:
@@ -317,7 +322,7 @@ def _list_values(obstacle: Obstacle, state: FinalState) -> dict[str, str]:
         "names": list_first(obstacle.resources, MAX_NAMED),
         "hosts": list_first(sorted(others), MAX_NAMED),
     }
-    return {name: " ".join(text.translate(PLAIN).split()) for name, text in values.items()}
+    return {name: make_plain(text) for name, text in values.items()}
 
 
 def _get_words(obstacle: Obstacle) -> Mapping[str, str]:

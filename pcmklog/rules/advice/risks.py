@@ -23,6 +23,7 @@ from pcmklog.rules.advice.resource_cautions import (
     describe_start_obstacles,
     fences_after_stop,
     find_placement_reach,
+    make_plain,
 )
 from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys, keeps_quorum
@@ -125,9 +126,7 @@ def _load_cluster(store: Store) -> Cluster:
 
 
 def _write(template: str, names: Mapping[str, str]) -> str:
-    """Fill a sentence so that no name from the bundle can pass for a command, a mark or a placeholder."""
-    table = str.maketrans("`[]<>", "'()()")
-    return template.format_map({key: " ".join(name.translate(table).split()) for key, name in names.items()})
+    return template.format_map({key: make_plain(name) for key, name in names.items()})
 
 
 def _warn(risk: str, case: str, **names: str) -> Assessment:

@@ -1,4 +1,4 @@
-"""Nodes that ran with the node id of another."""
+"""Nodes that ran with the node id or the name of another node."""
 
 from collections.abc import Iterator, Mapping
 from math import inf
@@ -8,8 +8,18 @@ from pcmklog.common.times import unknown_first
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, sort_rows
 from pcmklog.state.nodes.run_index import list_started_runs
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
+# The name that CMAN gives the host itself; `for <id>` behind it would name any node.
+CMAN_NAMES = Query(
+    requires="cman.node_name",
+    sql="""
+select node, fields->>'node' as name, min(ts) as began, list(id order by ts, id) as ids from event
+where kind = 'cman.node_name' and node is not null and coalesce(fields->>'node', '') <> '' and fields->>'nodeid' is null
+group by node, fields->>'node'
+order by began nulls first, node
+""",
+)
 REJECTED = """
 select id, ts, node, regexp_replace(fields->>'address', ':\\d+$', '') as address from event
 where kind in ('knet.packet_rejected', 'totem.packet_rejected') order by ts, id

@@ -36,7 +36,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.config._ids import find_shared_ids
+from pcmklog.rules.config._ids import CMAN_NAMES, find_shared_ids
 from pcmklog.rules.engine.series import report_series
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
@@ -66,16 +66,6 @@ where node = ? and ts between ? and ? + 5
                'totem.membership_formed')
 order by ts, id limit 6
 """
-# The name that CMAN gives the host itself; `for <id>` behind it would name any node.
-CALLED = Query(
-    requires="cman.node_name",
-    sql="""
-select node, fields->>'node' as name, min(ts) as began, list(id order by ts, id) as ids from event
-where kind = 'cman.node_name' and node is not null and coalesce(fields->>'node', '') <> '' and fields->>'nodeid' is null
-group by node, fields->>'node'
-order by began nulls first, node
-""",
-)
 INVOKED = """
 select id from event where node = ? and kind in ('pacemakerd.invoked', 'daemon.core_directory') order by ts, id limit 3
 """
@@ -103,7 +93,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """What the logs of CMAN show of a `nodename` that was copied, where the file is not in the bundle."""
     cman = {row.name for row in store.table("node") if row.stack == "cman"}
     shorten = get_host_keys(store).shorten
-    for row in store.rows(CALLED):
+    for row in store.rows(CMAN_NAMES):
         if row.node not in told and shorten(row.name) != shorten(row.node):
             told.add(row.node)
             yield Finding(
@@ -217,7 +207,7 @@ def _wrong_id(life: Row, expected: Expected) -> Wrong | None:
     """A node id that most files do not have for it; one that they give to another node is CFG703."""
     if life.nodeid is None:
         return None
-    event, own = life.nodeid.values() if isinstance(life.nodeid, dict) else life.nodeid
+    event, own = life.nodeid
     others = [(file, entry) for file, entry in expected if entry.nodeid and entry.nodeid != own]
     taken = any(
         e.nodeid == own for file, entry in others for e in config_files.list_nodes(file) if e.name != entry.name
@@ -233,7 +223,7 @@ def _wrong_address(life: Row, expected: Expected) -> Wrong | None:
     """A local address that nobody's file has for it."""
     if life.address is None:
         return None
-    event, own = life.address.values() if isinstance(life.address, dict) else life.address
+    event, own = life.address
     known = {address for _, entry in expected for address in entry.addresses}
     if not known or not all(config_files.is_address(address) for address in (own, *known)):
         return None

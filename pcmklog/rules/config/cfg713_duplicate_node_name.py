@@ -26,6 +26,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.config._ids import CMAN_NAMES
 from pcmklog.rules.engine.series import report_series
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store
@@ -37,15 +38,6 @@ SAID = Query(
 select id, ts, node, text, fields->>'node' as name from event
 where kind = 'node.name_shared'
 order by ts nulls first, id
-""",
-)
-CALLED = Query(
-    requires="cman.node_name",
-    sql="""
-select node, fields->>'node' as name, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids from event
-where kind = 'cman.node_name' and node is not null and coalesce(fields->>'node', '') <> '' and fields->>'nodeid' is null
-group by node, fields->>'node'
-order by began nulls first, node
 """,
 )
 FLIPPED = """
@@ -90,7 +82,7 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
 
 def _called(store: Store) -> Iterator[tuple[Finding, str]]:
     """A host that CMAN calls by the name of another host of the bundle."""
-    rows, shorten = store.rows(CALLED), get_host_keys(store).shorten
+    rows, shorten = store.rows(CMAN_NAMES), get_host_keys(store).shorten
     hosts = {shorten(row.name) for row in store.table("node") if row.has_logs}
     for row in rows:
         if shorten(row.name) == shorten(row.node) or shorten(row.name) not in hosts:

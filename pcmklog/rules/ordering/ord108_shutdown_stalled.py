@@ -25,7 +25,6 @@ killed now, it must be fenced first.
    Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
@@ -34,7 +33,7 @@ from operator import attrgetter
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import find_latest, is_after
 from pcmklog.common.windows import SAME_MOMENT_S
-from pcmklog.database.near import index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import group_rows
 from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
@@ -115,12 +114,12 @@ STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
 )
 def shutdown_stalled(store: Store) -> Iterator[Finding]:
     """Report shutdowns that hung, were forced or did not end."""
-    told: dict[str, list[Row]] = group_rows(store.rows(SIGNS), "node")
+    rows = store.rows(SIGNS)
+    index = TimeIndex(rows)
     reported: set[int] = set()
     for stop in store.rows(STOPS):
         until = stop.over if stop.over is not None else stop.log_end
-        mine = told.get(stop.node, [])
-        signs = mine[bisect_left(mine, stop.stopping - 1, key=_moment) : bisect_right(mine, until + 1, key=_moment)]
+        signs = index.between([stop.node], stop.stopping - 1, until + 1)
         whole = stop.role == "mcp" or stop.stack == "plugin-v0"
         if not whole:
             signs = [sign for sign in signs if sign.kind.startswith("unit.") and "corosync" in sign.text]
@@ -137,7 +136,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
             whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW_SHUTDOWN_S
         ):
             yield _slow(store, stop)
-    yield from _report_blocked_elsewhere(store, told, reported)
+    yield from _report_blocked_elsewhere(store, group_rows(rows, "node"), reported)
 
 
 def _report_blocked_elsewhere(store: Store, told: dict[str, list[Row]], reported: set[int]) -> Iterator[Finding]:
@@ -256,11 +255,6 @@ def _report_failed_stop(found: Finding, held: HeldStop, when: str, *, is_over: b
         extra={"resource": held.resource},
         variant="failed-stop-over" if is_over else "failed-stop",
     )
-
-
-def _moment(sign: Row) -> float:
-    ts: float = sign.ts
-    return ts
 
 
 def _serious(signs: list[Row]) -> bool:

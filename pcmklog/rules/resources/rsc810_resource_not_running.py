@@ -71,7 +71,7 @@ from pcmklog.state.status.status_facts import (
 )
 from pcmklog.state.unexplained import find_unrequested_outages
 from pcmklog.store import Store
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, list_first, listing
 
 DOWN = ("stopped", "failed", "blocked")
 CIB_TOOL = "the CIB"
@@ -201,7 +201,6 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
         told.update(fact.name for fact in new)
         if new:
             names = list(dict.fromkeys(fact.name for fact in new))
-            more = [f"{len(names) - NAMED} more"] if len(names) > NAMED else []
             was = "was" if len(names) == 1 else "were"
             at = new[0].taken
             when = f" at {clock(at)}" if at is not None else ""
@@ -209,7 +208,7 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
             suspicion = "" if why else _describe_rejected(store, facts)
             yield Finding(
                 None,
-                f"{listing([*names[:NAMED], *more])} {was} {_name_stop(facts)}{when}{why}, "
+                f"{list_first(names, NAMED)} {was} {_name_stop(facts)}{when}{why}, "
                 f"according to {new[0].tool}{suspicion}.",
                 at=at,
                 evidence=tuple(fact.proof for fact in new),

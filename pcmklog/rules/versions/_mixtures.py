@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from pcmklog.model import Line
+from pcmklog.model import Finding, Line
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import Product, judge_releases
 from pcmklog.state.releases.installed import Mismatch, compare_releases, list_releases
@@ -56,7 +56,12 @@ class Mixture:
         oldest, *_, newest = sorted(self.values, key=version_key)
         return judge_releases(product, oldest, newest) == "incompatible"
 
-    def words(self) -> str:
+    def report(self, what: str) -> Finding:
+        """Return the finding for the mixture.  `what` begins its title, as in "Nodes had different feature sets"."""
+        title = f"{what} {describe_period(self.at, self.until)}: {self._list_values()}."
+        return Finding(None, title, at=self.at, until=self.until, evidence=tuple(self.events), nodes=self.nodes)
+
+    def _list_values(self) -> str:
         """`1.1.7 on alpha, 1.1.12 on beta and gamma`, the oldest first."""
         by_age = sorted(self.values.items(), key=lambda item: version_key(item[0]))
         return ", ".join(f"{value} on {listing(sorted(nodes))}" for value, nodes in by_age)

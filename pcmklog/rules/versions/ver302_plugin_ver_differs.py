@@ -75,10 +75,7 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
     pairs = store.rows(PAIRS)
     if not pairs:
         return
-    old, new = (
-        config_files.drop_empty_and_repeated(pair.old for pair in pairs),
-        config_files.drop_empty_and_repeated(pair.new for pair in pairs),
-    )
+    old, new = [*dict.fromkeys(pair.old for pair in pairs)], [*dict.fromkeys(pair.new for pair in pairs)]
     skipped = [event for pair in pairs for event in store.rows(SKIPPED, pair.old, pair.new, pair.began)]
     looped = [event for pair in pairs for event in store.rows(LOOPED, pair.new, pair.began)]
     shows = _again(skipped) or _again(looped)

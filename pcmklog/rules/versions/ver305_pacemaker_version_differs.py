@@ -25,7 +25,7 @@ from itertools import islice
 
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
+from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, read_mixtures
 from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
 from pcmklog.state.releases.gates import list_kinds, select_gates
@@ -82,18 +82,11 @@ def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
 
 
 def _report_mixture(mixture: Mixture) -> Finding:
-    until, ended = mixture.until, describe_period(mixture.at, mixture.until)
     is_incompatible = mixture.is_incompatible("pacemaker")
     newest = max(mixture.values, key=version_key)
-    behind = [node for node in mixture.nodes if node not in mixture.values[newest]] if until is None else []
-    return Finding(
-        None,
-        f"Nodes ran {'incompatible' if is_incompatible else 'different'} versions of Pacemaker {ended}: "
-        f"{mixture.words()}.",
-        at=mixture.at,
-        until=mixture.until,
-        evidence=tuple(mixture.events),
-        nodes=mixture.nodes,
+    behind = [node for node in mixture.nodes if node not in mixture.values[newest]] if mixture.until is None else []
+    return replace(
+        mixture.report(f"Nodes ran {'incompatible' if is_incompatible else 'different'} versions of Pacemaker"),
         severity="error" if is_incompatible else "info" if mixture.settled else None,
         variant="incompatible" if is_incompatible else "unfinished" if behind else "",
         extra={"behind": listing(behind), "release": newest} if behind else {},

@@ -22,6 +22,7 @@ other. Other releases work together during an upgrade.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -30,7 +31,6 @@ from pcmklog.rules.versions._mixtures import (
     NodeValue,
     compare_listed_releases,
     describe_lines_period,
-    describe_period,
     read_mixtures,
 )
 from pcmklog.state.membership.unreadable_packets import list_unreadable_packets
@@ -111,14 +111,9 @@ def _signs(rows: list[Row], family: str | None) -> Iterator[NodeValue]:
 
 def _report_mixture(mixture: Mixture, rejected: list[Refusal]) -> Finding:
     apart = mixture.is_incompatible("corosync") or any(not one.gate.is_ambiguous for one in rejected)
-    kind = "incompatible" if apart else "different"
-    return Finding(
-        None,
-        f"Nodes ran {kind} versions of Corosync {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
-        at=mixture.at,
-        until=mixture.until,
+    return replace(
+        mixture.report(f"Nodes ran {'incompatible' if apart else 'different'} versions of Corosync"),
         evidence=(*mixture.events, *(one.event.id for one in rejected[:8] if apart)),
-        nodes=mixture.nodes,
         severity="critical" if apart else "info",
         variant="incompatible" if apart else "",
     )

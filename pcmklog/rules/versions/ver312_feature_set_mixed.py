@@ -17,6 +17,7 @@ rejoin with its old release (VER306).
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import inf
 
 from pcmklog.model import Finding
@@ -59,19 +60,11 @@ order by ts, id
 @rule("VER312", "feature-set-mixed", "warning", reads=("attrd.set", "dc.set"))
 def feature_set_mixed(store: Store) -> Iterator[Finding]:
     """Report mixed CRM feature sets, from the nodes' attribute, else from nodes that joined a DC with another set."""
-    found = False
-    for mixture in read_mixtures(store, _published(store)):
-        found = True
-        yield Finding(
-            None,
-            f"Nodes had different CRM feature sets {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
-            at=mixture.at,
-            until=mixture.until,
-            evidence=tuple(mixture.events),
-            nodes=mixture.nodes,
-            severity="info" if mixture.settled else None,
-        )
-    if not found:
+    mixtures = read_mixtures(store, _published(store))
+    for mixture in mixtures:
+        finding = mixture.report("Nodes had different CRM feature sets")
+        yield replace(finding, severity="info" if mixture.settled else None)
+    if not mixtures:
         yield from _followed(store)
 
 
