@@ -29,7 +29,7 @@ from pcmklog.model import GRAVE, AdviceStep
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import FinalState, is_possible
-from pcmklog.rules.advice.passages import choose_passages
+from pcmklog.rules.advice.guard import choose_passages
 from pcmklog.rules.advice.plan import Action, Plan, is_risky, plan_actions
 from pcmklog.rules.engine import causes
 from pcmklog.state.hazards import Hazard

@@ -8,9 +8,9 @@ from pcmklog.common import packaged
 from pcmklog.model import Goal
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.final_state import FinalState, is_possible
+from pcmklog.rules.advice.guard import choose_passages
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.interruptions import Interruptions, forecast_runbook, map_hosts
-from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, load_runbooks
 from pcmklog.rules.advice.table import FAILED_STOP, load_commands

@@ -17,8 +17,13 @@ What only sends the reader to a log names that log, and is left out of an incide
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
 A change that is dangerous only in some clusters names its risks, which are entries of risks.toml.
-A warning that is true only in some clusters is a conditional passage, which passages.py describes.
 A step that makes sense only in some final states declares that as a premise, which premises.py describes.
+A warning that is true only in some clusters is a conditional passage:
+
+    [changes] Restart the node.[if-fencing] It can be fenced meanwhile.[else] Its services can run twice.[end]
+
+A passage is kept unless the input rules its circumstance out, so a manual page has all of them.
+final_state.py decides that for a cluster.  Passages cannot be nested, and contain no commands on their own lines.
 """
 
 import re
@@ -31,7 +36,6 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_record
 from pcmklog.model import PcmklogError
-from pcmklog.rules.advice.passages import PASSAGE, choose_passages
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
 
@@ -49,6 +53,9 @@ PREMISES = ("daemons-remain", "can-take-service", "has-primary")
 STATED_GOAL = compile_lazily(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
 WITHHELD = "The repair can lose data, and the logs do not show that it is needed. Do not attempt it without that proof."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
+
+CIRCUMSTANCES = ("fencing", "fence-device", "unfencing", "sbd", "services")
+PASSAGE = compile_lazily(rf"\[if-({'|'.join(CIRCUMSTANCES)})\](.*?)(?:\[else\](.*?))?\[end\]", re.DOTALL)
 
 
 class Mark(NamedTuple):
@@ -216,3 +223,13 @@ def load_risks() -> Mapping[str, Risk]:
     """Return the risks that a step can declare, by name."""
     table = packaged.table("pcmklog.rules.advice", "risks.toml")
     return {name: read_record(Risk, entry, f"risks.toml, [{name}]") for name, entry in table.items()}
+
+
+def choose_passages(text: str, is_possible: Callable[[str], bool] | None = None) -> str:
+    """Return a text with the passages whose circumstance is possible, and with the alternatives of the others."""
+
+    def choose(passage: re.Match[str]) -> str:
+        circumstance, wording, alternative = passage.groups("")
+        return wording if is_possible is None or is_possible(circumstance) else alternative
+
+    return PASSAGE.sub(choose, text) if "[if-" in text else text

@@ -48,6 +48,7 @@ from pcmklog.rules.advice.guard import (
     STATED_GOAL,
     Signs,
     begins_inquiry,
+    choose_passages,
     continue_sentence,
     guard_step,
     list_marks,
@@ -56,7 +57,6 @@ from pcmklog.rules.advice.guard import (
     strip_marks,
     word_stated_goals,
 )
-from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.step_draft import StepDraft
 from pcmklog.rules.advice.step_guard import StepGuard

@@ -6,7 +6,6 @@ fence_devices.py, faults.py   devices and levels; the faults that still stand in
 fenceable.py  which nodes have quorum, and whether a node can be fenced by a peer that is left
 fencing.py, timeouts.py, resources.py   the functions that the table names
 enabled.py, names.py, orders.py, lucky_orders.py, upgrades.py   those of them that ask whether a reboot is survived
-drop_ins.py   whether a unit is already ordered before the stack, and whether a drop-in would be safe
 parameters.py parameters that do not fit what their agent declares
 storage.py    storage that a boot may bring too late, or that a stop may not release
 run.py        runs them

@@ -14,14 +14,13 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import QUIET_MARGIN_S, SAME_MOMENT_S
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.inventory.unit_properties import UNIT_NAME, name_mount
-from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.orders import list_named_things
 from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_names import describe_unit
-from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
 from pcmklog.state.host.logs.lines import read_lines
@@ -264,3 +263,14 @@ def _has_held_since(store: Store, missed: MissedOrder) -> bool:
 
 def _is_in_order(needed: UnitJob, stack: UnitJob, phase: str) -> bool:
     return needed.done <= stack.began if phase == "boot" else stack.done <= needed.began
+
+
+def is_ordered(store: Store, node: str, name: str, daemon: str = PACEMAKER) -> bool:
+    """Return whether a daemon waits for a unit."""
+    return get_unit_order(store, node).enforces(name, daemon)
+
+
+def avoid_cycle(store: Store, trap: Trap, node: str, name: str, daemon: str = PACEMAKER) -> Trap:
+    """Return a trap with other advice if the drop-in for a unit would close an ordering cycle."""
+    opposite = find_opposite_order(store, node, name, daemon)
+    return trap._replace(cause="cycle", values={**trap.values, **opposite.values}) if opposite else trap

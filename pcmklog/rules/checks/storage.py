@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.parsers.inventory.multipath import find_path_retry
-from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
+from pcmklog.rules.checks.lucky_orders import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
 from pcmklog.state.host.collected.outputs import find_outputs

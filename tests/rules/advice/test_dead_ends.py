@@ -9,8 +9,8 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.environment import stack_environment
 from pcmklog.rules.advice.final_state import FinalState, read_final_state
+from pcmklog.rules.advice.guard import choose_passages
 from pcmklog.rules.advice.hazard_steps import is_dormant, render_template, write_condition, write_warning
-from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides

@@ -9,8 +9,7 @@ from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.edits import Assessment
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.guard import CAUTION, load_risks, write_plain_step
-from pcmklog.rules.advice.passages import choose_passages
+from pcmklog.rules.advice.guard import CAUTION, choose_passages, load_risks, write_plain_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.risks import assess_risk
 from pcmklog.rules.engine.user_steps import check_step

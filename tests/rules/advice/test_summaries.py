@@ -2,10 +2,9 @@
 
 import pytest
 
-from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.guard import choose_passages, continue_sentence
 from pcmklog.rules.advice.hazard_steps import render_template
 from pcmklog.rules.advice.next_step import HAS_CAUTION, prefix_step, summarize_step
-from pcmklog.rules.advice.passages import choose_passages
 from tests.support.paths import RULE_SAMPLES
 from tests.support.plans import ENVIRONMENT
 from tests.support.reports import sample_report
