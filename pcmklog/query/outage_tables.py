@@ -2,10 +2,9 @@
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.impact.stops import find_stops
+from pcmklog.incidents.impact.stops import ServiceOutage, find_stops, list_incident_outages, list_other_outages
 from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.data.downtime import ServiceOutage, list_incident_outages, list_other_outages
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.store import Store
 

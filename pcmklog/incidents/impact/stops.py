@@ -1,6 +1,9 @@
-"""Find the stops that belong to no incident: planned work, other planned interruptions, and the rest."""
+"""Find the stops that belong to no incident: planned work, other planned interruptions, and the rest.
 
-from collections.abc import Mapping, Sequence
+Together with the incidents, these stops account for each outage once.  Every total is a sum of `ServiceOutage` rows.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
@@ -21,6 +24,9 @@ from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Store
 
 WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
+Occasion = Literal["unplanned", "planned", "other"]
+"""Whether an outage belongs to an incident, to planned work, or to neither."""
+
 NO_WORK = -1
 PROBING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
@@ -193,3 +199,45 @@ def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> In
     """Return what was over before an incident began: the services may be back long before the node is."""
     parts = [interruption, interruption._replace(absences=())] if interruption.outages else [interruption]
     return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + PROBING_S)), None)
+
+
+class ServiceOutage(NamedTuple):
+    """An outage of a service.  `order` is the command or change that led to an outage outside the incidents."""
+
+    outage: Outage
+    occasion: Occasion
+    incident: str | None = None
+    order: Order | None = None
+
+
+def list_incident_outages(reports: Iterable[IncidentReport]) -> Iterator[ServiceOutage]:
+    """Yield the outages that belong to incidents."""
+    for report in reports:
+        for claim in report.outages:
+            yield ServiceOutage(claim.outage, "unplanned", report.incident.id)
+
+
+def list_other_outages(stops: Stops) -> Iterator[ServiceOutage]:
+    """Yield the outages of a cluster that belong to no incident."""
+    orders = {row: stop.order for stop in (*stops.others, *stops.planned) for row in stop.outages}
+
+    def merge(rows: Iterable[Outage], occasion: Occasion) -> Iterator[ServiceOutage]:
+        for outage in merge_outages(rows):
+            yield ServiceOutage(outage, occasion, order=orders.get(outage.members[0]))
+
+    of_work = [row for work in stops.work for row in work.list_summed()]
+    requested = [row for stop in stops.planned for row in stop.outages]
+    planned = dict.fromkeys((*of_work, *requested))
+    for is_over in (True, False):  # an outage that lasts would swallow the later ones of its group
+        yield from merge((row for row in planned if bool(row.ended) == is_over), "planned")
+    for rows in (*stops.older, *(stop.outages for stop in stops.others)):
+        yield from merge((row for row in rows if row not in planned), "other")
+
+
+def group_for_totals(rows: Iterable[ServiceOutage], occasion: Occasion) -> dict[str, Sequence[Outage]]:
+    """Return the outages that the total of each service counts.  The loss of only some instances is not counted."""
+    by_service: dict[str, list[Outage]] = {}
+    for row in sorted(rows, key=lambda row: row.outage.began):
+        if row.occasion == occasion and not row.outage.is_partial:
+            by_service.setdefault(row.outage.service, []).append(row.outage)
+    return {**by_service}

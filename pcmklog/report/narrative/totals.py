@@ -4,10 +4,10 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from pcmklog.common.windows import GROUP_STOP_S
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.impact.stops import Stops
-from pcmklog.report.data.downtime import (
+from pcmklog.incidents.impact.stops import (
     Occasion,
     ServiceOutage,
+    Stops,
     group_for_totals,
     list_incident_outages,
     list_other_outages,

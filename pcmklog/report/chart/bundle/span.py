@@ -6,17 +6,17 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.claims.grades import ACTS
-from pcmklog.incidents.impact.stops import Stops
-from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.window import Window
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.report.data.downtime import (
+from pcmklog.incidents.impact.stops import (
     Occasion,
     ServiceOutage,
+    Stops,
     group_for_totals,
     list_incident_outages,
     list_other_outages,
 )
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.window import Window
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report.data.postmortem.overview import sum_downtime
 from pcmklog.report.data.postmortem.types import Downtime, Period, PeriodKind, ServiceDowntime, Span, SpanLane
 from pcmklog.report.narrative.lengths import measure_total

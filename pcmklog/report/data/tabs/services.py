@@ -5,15 +5,15 @@ from collections.abc import Mapping, Sequence
 
 from pcmklog.incidents.claims.observed import ServiceEndState
 from pcmklog.incidents.impact.end_states import find_final_places
-from pcmklog.incidents.impact.stops import Stops
-from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.data.downtime import (
+from pcmklog.incidents.impact.stops import (
     Occasion,
     ServiceOutage,
+    Stops,
     group_for_totals,
     list_incident_outages,
     list_other_outages,
 )
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.tabs.events import ClusterEvent, make_selection
 from pcmklog.report.data.tabs.types import OutageTabRow, ServiceTab
 from pcmklog.report.narrative.lengths import has_exact_begin, spell_outage, spell_total
