@@ -223,9 +223,9 @@ def format_short_time(report: Mapping[str, Any], at: str) -> str:
     return format_timestamp(at)[11 if find_single_date(report) else 0 : 19]
 
 
-def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "text") -> str:
-    """Return a text of a piece of planned work, behind its date if the logs span several days."""
-    text = str(work[key])
+def date_work(report: Mapping[str, Any], work: Mapping[str, Any]) -> str:
+    """Return the text of a piece of planned work, behind its date if the logs span several days."""
+    text = str(work["text"])
     if find_single_date(report):
         return text
     return f"On {format_timestamp(work['began'])[:10]}, {text[:1].lower()}{text[1:]}"

@@ -2,25 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.report.blocks.model import (
-    Block,
-    make_paragraphs,
-    make_section,
-)
+from pcmklog.report.blocks.model import Block, make_paragraphs, make_section
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
 from pcmklog.report.narrative import headings
-from pcmklog.report.parts import (
-    answer,
-    background,
-    environment,
-    no_incident,
-    other_incidents,
-    overview,
-    proof,
-)
+from pcmklog.report.parts import answer, background, environment, no_incident, other_incidents, overview, proof
 from pcmklog.report.parts.account import Account, list_accounts
 from pcmklog.report.parts.actions import write_actions
 from pcmklog.report.parts.comparisons import write_comparisons
@@ -36,7 +24,7 @@ def build_brief(report: Report) -> list[Block]:
         body = [*make_paragraphs(no_incident.state_result(writer)), *no_incident.write_opening(writer)]
         body += no_incident.write_answer(writer)
         body += review.write_review(writer, is_complete=False)
-    return [*head, *body, *environment.write_time_remarks(writer, has_zones=True)]
+    return [*head, *body, *environment.write_time_remarks(writer)]
 
 
 def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:

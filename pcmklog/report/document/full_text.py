@@ -3,15 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts
-from pcmklog.report.blocks.model import (
-    Block,
-    Document,
-    Text,
-    Tone,
-    end_sentence,
-    make_paragraphs,
-    make_section,
-)
+from pcmklog.report.blocks.model import Block, Document, Text, Tone, end_sentence, make_paragraphs, make_section
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.types import Report
 from pcmklog.report.document import review
@@ -220,4 +212,4 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
 def _write_time_remarks(writer: Writer) -> list[Block]:
     if excerpt.has_account(writer):
         return short_input.write_time_remarks(writer)
-    return environment.write_time_remarks(writer, has_zones=True)
+    return environment.write_time_remarks(writer)

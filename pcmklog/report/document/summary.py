@@ -8,14 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts
-from pcmklog.report.blocks.model import (
-    Block,
-    Document,
-    ListedLine,
-    Text,
-    end_sentence,
-    make_section,
-)
+from pcmklog.report.blocks.model import Block, Document, ListedLine, Text, end_sentence, make_section
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.postmortem.build import suggest_evidence
 from pcmklog.report.data.postmortem.types import Note
@@ -164,4 +157,4 @@ def _write_limits(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block
         yield from background.write_log_limits(writer)
     else:
         yield from background.write_limits(writer, background.select_unusual_limits(writer))
-    yield from environment.write_time_remarks(writer, has_zones=True)
+    yield from environment.write_time_remarks(writer)

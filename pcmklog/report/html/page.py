@@ -17,7 +17,6 @@ from markupsafe import Markup
 
 from pcmklog.common.text_fit import shorten
 from pcmklog.report import facts, upstream, wording
-from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.data import finding_order
 from pcmklog.report.data.finding_order import CausalChain
 from pcmklog.report.data.postmortem import tables
@@ -45,10 +44,7 @@ from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form, pack_editable_copy
 from pcmklog.report.html.packed_accounts import AccountPacker
-from pcmklog.report.html.prose import (
-    format_line_link,
-    format_time,
-)
+from pcmklog.report.html.prose import format_line_link, format_time
 from pcmklog.report.html.scripts import link_modules, read_asset, read_styles
 from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
 from pcmklog.report.log_excerpt import paste_wording
@@ -60,7 +56,6 @@ from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.shapes import Box
 from pcmklog.report.sequences import listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
-from pcmklog.report.text import commands
 
 WORDS = (
     accounts,
@@ -78,7 +73,6 @@ WORDS = (
     paste_wording,
     plot_data,
     chapters,
-    commands,
     config_changes,
     tabs,
     listing,
@@ -210,7 +204,6 @@ def _page(
             node_colours=get_node_colours(document.writer),
             whole_scale=span.scale_report(report),
             paper=Markup(paper) if paper else "",  # noqa: S704 - escaped there
-            stories=told,
             shown=shown,
             parts=parts,
             packer=packer,
@@ -258,7 +251,6 @@ def make_jinja_environment() -> Environment:
         "LINES_HEADING": LINES_HEADING,
         "format_text": format_text,
         "shorten": shorten,
-        "spell_plainly": spell_plainly,
         "opens": format_line_link,
         "time": format_time,
         "PLACES": PLACES,

@@ -82,7 +82,6 @@ def _replace_title(incident: Incident, parts: NotedParts, event: str) -> None:
         incident["failure"].insert(0, incident["title"] | {"text": event})
     if "title" in parts or "cause" in parts:
         incident["title"] = incident["title"] | {"text": title or event, "basis": NOTES if title else None}
-        incident["title"].pop("for_customer", None)
 
 
 def _replace_cause(incident: Incident, conclusion: Conclusion, parts: NotedParts, cited: Sequence[Entry]) -> None:

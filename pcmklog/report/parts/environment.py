@@ -20,11 +20,11 @@ NODE_STACKS = {
 }
 
 
-def list_names(names: Iterable[str], most: int = MAX_NODES) -> Text:
-    """Return names as an English list, and count those beyond `most`."""
+def list_names(names: Iterable[str]) -> Text:
+    """Return names as an English list, and count those beyond `MAX_NODES`."""
     ordered = sorted(names, key=natural)
-    texts: list[Text] = [[Piece(name, "name")] for name in ordered[:most]]
-    texts += [plain(f"{len(ordered) - most} others")] if ordered[most:] else []
+    texts: list[Text] = [[Piece(name, "name")] for name in ordered[:MAX_NODES]]
+    texts += [plain(f"{len(ordered) - MAX_NODES} others")] if ordered[MAX_NODES:] else []
     return join_texts(join_texts(*texts[:-1], separator=", "), *texts[-1:], separator=" and ")
 
 
@@ -127,7 +127,7 @@ def write_context(writer: Writer, *, has_period: bool = False) -> list[Block]:
     unlogged = [node["name"] for node in members if not any(node.get("span") or ())]
     if unlogged and len(unlogged) < len(members):
         sentences.append([*plain("There are no logs from "), *list_names(unlogged), Piece(".")])
-    remarks = write_time_remarks(writer, has_zones=True)
+    remarks = write_time_remarks(writer)
     return [*make_paragraphs(join_texts(*sentences)), *write_warnings(writer), *remarks]
 
 
@@ -200,11 +200,7 @@ def describe_corrections(writer: Writer) -> str:
     return f"{findings[0]['title']} {remark}" if findings else remark
 
 
-def write_time_remarks(writer: Writer, *, has_zones: bool) -> list[Block]:
+def write_time_remarks(writer: Writer) -> list[Block]:
     """Return what the times of the report rest on, and why cited lines can show other times."""
-    remarks = [
-        writer.postmortem["assumed"],
-        describe_corrections(writer),
-        describe_zones(writer.report) if has_zones else "",
-    ]
+    remarks = (writer.postmortem["assumed"], describe_corrections(writer), describe_zones(writer.report))
     return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")

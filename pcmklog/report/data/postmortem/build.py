@@ -12,11 +12,7 @@ from pcmklog.model import GRAVE
 from pcmklog.report import facts, wording
 from pcmklog.report.data import finding_order as order
 from pcmklog.report.data.postmortem.overview import build_overview
-from pcmklog.report.data.postmortem.scope import (
-    describe_assumed_year,
-    list_checked,
-    list_limitations,
-)
+from pcmklog.report.data.postmortem.scope import describe_assumed_year, list_checked, list_limitations
 from pcmklog.report.data.postmortem.types import (
     Entry,
     Incident,
@@ -177,8 +173,6 @@ def _add_details(
     compare_sequences: CompareSequences | None,
 ) -> None:
     """Add the leads, the waterfall and the step table to those incidents that are `detailed`."""
-    if not detailed:
-        return
     by_id = {one.incident.id: one for one in detailed}
     for incident in (one for one in incidents if one["id"] in by_id):
         whole = by_id[incident["id"]]
