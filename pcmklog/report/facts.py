@@ -294,7 +294,7 @@ def format_file_notes(source: Row) -> str:
     more = {"continued": "continue the line before", "unknown": "not recognised"}
     told = [str(source["note"])] if source.get("note") else []
     told += [f"{wording.format_count(source[key], 'line')} {words}" for key, words in more.items() if source.get(key)]
-    told += [f"of {wording.format_timestamp(source['at']).split('.')[0]}"] if source.get("at") else []
+    told += [f"of {wording.format_second(source['at'])}"] if source.get("at") else []
     return "; ".join(told)
 
 

@@ -84,6 +84,11 @@ def format_timestamp(iso: str | None, after: str | None = None) -> str:
     return clock if before and before[0] == day else f"{day} {clock}"
 
 
+def format_second(iso: str | None, after: str | None = None) -> str:
+    """Format a time like `format_timestamp`, but in whole seconds."""
+    return format_timestamp(iso, after).partition(".")[0]
+
+
 @lru_cache(maxsize=4096)
 def _format_day_and_clock(iso: str | None, zone: tzinfo) -> tuple[str, str] | None:
     if (at := parse_utc_time(iso)) is None:
@@ -103,7 +108,7 @@ def format_short_range(first: str | None, last: str | None, after: str | None = 
     """Format a time range in whole seconds, without the date if it is that of `after`."""
     if not first or not last:
         return UNKNOWN
-    return f"{format_timestamp(first, after).split('.')[0]} – {format_timestamp(last, first).split('.')[0]}"  # noqa: RUF001
+    return f"{format_second(first, after)} – {format_second(last, first)}"  # noqa: RUF001
 
 
 def measure_seconds(first: str | None, last: str | None) -> float | None:

@@ -113,4 +113,4 @@ def write_statement(conclusion: Conclusion, source: str, event: str) -> Statemen
 
 def _spell_event(event: NotedEvent) -> str:
     source = f" (`{facts.format_location(event['line'])}`)" if "line" in event else ""
-    return f"{wording.format_timestamp(event['at']).split('.')[0]} {event['text']}{source}"
+    return f"{wording.format_second(event['at'])} {event['text']}{source}"

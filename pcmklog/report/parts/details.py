@@ -20,13 +20,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 from pcmklog.report.parts import cluster_actions as actions
 from pcmklog.report.parts import status_output
-from pcmklog.report.parts.findings import (
-    LINE_LENGTH,
-    add_first_citation,
-    cite_line,
-    count_rest,
-    format_seconds,
-)
+from pcmklog.report.parts.findings import LINE_LENGTH, add_first_citation, cite_line, count_rest
 from pcmklog.report.parts.guidance import count_omitted
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.words import times
@@ -92,7 +86,7 @@ def write_failed_sequences(report: Report) -> list[Block]:
 def _describe_sequence(walk: TimedSequence) -> Text:
     text = [
         *shorten_plainly(walk.title, 80),
-        Piece(f" at {format_seconds(walk.sequence.get('began'))}, {walk.outcome}"),
+        Piece(f" at {wording.format_second(walk.sequence.get('began'))}, {walk.outcome}"),
     ]
     deviations = [*(f"{stride.step} ({note})" for stride in walk.strides for note in stride.notes), *walk.loose]
     if deviations:

@@ -1,7 +1,6 @@
 """Lay out the rows of a timeline as a table."""
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime
 from typing import Any
 
 from pcmklog.report import wording
@@ -41,7 +40,7 @@ def write_event_table(
 
 def _describe_gap(previous: str, event: EventLine) -> str:
     """Return what the table omits between a time and the next event; nothing if the event follows soon."""
-    seconds = _measure_seconds(previous, event["at"])
+    seconds = wording.measure_seconds(previous, event["at"]) or 0.0
     if left_out := event.get("left_out_before"):
         events = wording.format_count(left_out, "event")
         return f"(The table omits {spell_duration(seconds)} with {events}.)"
@@ -51,10 +50,6 @@ def _describe_gap(previous: str, event: EventLine) -> str:
 def _split_time(at: str) -> list[str]:
     """Return the day and the time of day, in the display zone."""
     return wording.format_timestamp(at)[:19].split()
-
-
-def _measure_seconds(since: str, until: str) -> float:
-    return (datetime.fromisoformat(until) - datetime.fromisoformat(since)).total_seconds()
 
 
 def _write_event(writer: Writer, event: Mapping[str, Any]) -> Text:

@@ -144,7 +144,7 @@ def _list_line(line: Row) -> ListedLine:
 
 def _describe_finding(finding: Row) -> Text:
     """Return a finding on one line, with the citation of its first line."""
-    opening = Piece(f"{finding.get('id')} {finding.get('code')} {format_seconds(finding.get('at'))}: ")
+    opening = Piece(f"{finding.get('id')} {finding.get('code')} {wording.format_second(finding.get('at'))}: ")
     return add_first_citation([opening, *_write_title(finding)], finding)
 
 
@@ -155,7 +155,7 @@ def _describe_minor(group: Group) -> Text:
         return _describe_finding(first)
     places = [
         [
-            Piece(f"{finding.get('id')} {format_seconds(finding.get('at'), first.get('at'))} on "),
+            Piece(f"{finding.get('id')} {wording.format_second(finding.get('at'), first.get('at'))} on "),
             *shorten_plainly(facts.format_finding_nodes(finding), 60),
         ]
         for finding in repeats[:MAX_REPEATS]
@@ -179,8 +179,3 @@ def add_first_citation(text: Text, row: Row) -> Text:
 def count_rest(count: int) -> str:
     """Return the end of an enumeration that omits some items."""
     return f" and {count} more" if count > 0 else ""
-
-
-def format_seconds(at: str | None, after: str | None = None) -> str:
-    """Return a time in whole seconds, without its date if that is the date of `after`."""
-    return wording.format_timestamp(at, after).split(".")[0]

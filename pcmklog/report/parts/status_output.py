@@ -33,7 +33,7 @@ def list_snapshots(report: Report) -> list[Row]:
 def format_title(snapshot: Row) -> str:
     """Return the command, node and time of a snapshot: `crm_mon on db2 at 2026-01-07 09:17:50`."""
     where = f" on {snapshot['node']}" if snapshot.get("node") else ""
-    when = f" at {wording.format_timestamp(snapshot['at']).split('.')[0]}" if snapshot.get("at") else ", time not shown"
+    when = f" at {wording.format_second(snapshot['at'])}" if snapshot.get("at") else ", time not shown"
     return f"{snapshot.get('tool') or 'status'}{where}{when}"
 
 
@@ -88,5 +88,5 @@ def _line(fact: Row) -> StatusItem:
 
 def _reason(fact: Row, said: str) -> str:
     reason = f": {fact['reason']}" if fact.get("reason") else ""
-    when = f", {wording.format_timestamp(fact['at']).split('.')[0]}" if fact.get("at") else ""
+    when = f", {wording.format_second(fact['at'])}" if fact.get("at") else ""
     return f"{said}{reason}{when}"

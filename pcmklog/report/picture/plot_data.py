@@ -12,7 +12,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
-from pcmklog.report.chart.layout.plan import flatten_pieces, read_time
+from pcmklog.report.chart.layout.plan import flatten_pieces
 from pcmklog.report.chart.types import Bar, Chart, Row
 from pcmklog.report.data.types import Report
 from pcmklog.report.narrative.types import Prose
@@ -57,7 +57,7 @@ def build_plot_data(report: Report) -> PlotData | None:
     chart: Chart | None = report.get("bundle_chart")
     findings = list_finding_marks(report)
     times = [at for mark in findings for at in (mark.at - MARGIN_MS, mark.at + MARGIN_MS)]
-    times += (read_time(chart[edge]) for edge in ("began", "ended")) if chart else ()
+    times += (wording.require_epoch_ms(chart[edge]) for edge in ("began", "ended")) if chart else ()
     if not times:
         return None
     plot = _Plot(report, chart, findings)
@@ -141,7 +141,7 @@ class _Plot:
         """Return a strip of the key `density` with the indexes of its nodes."""
         rows = (row for row in facts.get_rows(strip, "nodes") if row["node"] in self.nodes)
         nodes = [[self.nodes[row["node"]], row["lines"]] for row in rows]
-        return {"began": read_time(strip["began"]), "step": strip["step"] * 1000, "nodes": nodes}
+        return {"began": wording.require_epoch_ms(strip["began"]), "step": strip["step"] * 1000, "nodes": nodes}
 
     def _add_lane(self, node: int, kind: str, label: str, *, is_faulty: bool = False) -> int:
         height = HEIGHTS.get(kind, ROW_HEIGHT)
@@ -169,11 +169,11 @@ class _Plot:
         return shorten(spell_plainly(flatten_pieces(self._writer.resolve(prose))), MAX_TEXT)
 
     def _place_bar(self, lane: int, bar: Bar) -> PlotBar:
-        since = read_time(bar["began"])
+        since = wording.require_epoch_ms(bar["began"])
         return PlotBar(
             lane=lane,
             since=since,
-            until=max(since, read_time(bar["ended"])),
+            until=max(since, wording.require_epoch_ms(bar["ended"])),
             look=choose_look(bar),
             colour=self.get_colour(bar["node"]),
             labels=[*map(self._spell, bar["labels"])],

@@ -24,6 +24,7 @@ from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, 
 from pcmklog.report.chart.marks import is_fault_event, number_events
 from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row, has_caption, list_rows
 from pcmklog.report.narrative.types import EventLine, Place, Prose
+from pcmklog.report.wording import require_epoch_ms
 from pcmklog.words import NOBODY
 
 DRAWING_ORDER = ("running", "state", "silent", "planned", "waiting", "operation", "fault", "event")
@@ -69,14 +70,9 @@ def flatten_pieces(text: Text) -> Text:
     return tuple(piece for piece in pieces if piece.text)
 
 
-def read_time(iso: str) -> int:
-    """Return a time of the report in milliseconds since 1970."""
-    return wording.require_epoch_ms(iso)
-
-
 def _read_period(part: Chart | Bar | Band) -> Period:
-    began = read_time(part["began"])
-    return began, max(began, read_time(part["ended"]))
+    began = require_epoch_ms(part["began"])
+    return began, max(began, require_epoch_ms(part["ended"]))
 
 
 def _format_place(line: Place | None) -> str:
@@ -92,8 +88,8 @@ def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
     bars = [bar for lane in chart["lanes"] for row in list_rows(lane["rows"]) for bar in row["bars"]]
     outages = [*map(_read_period, chart["bands"])]
     moments = [at for period in (*map(_read_period, bars), *outages) for at in period]
-    moments += [read_time(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
-    moments += [read_time(event["at"]) for event in events]
+    moments += [require_epoch_ms(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
+    moments += [require_epoch_ms(event["at"]) for event in events]
     active = [_read_period(bar) for bar in bars if bar["kind"] in ACTIVE_KINDS]
     return ChartScale(_read_period(chart), moments, active, outages)
 
@@ -161,7 +157,7 @@ class _Planner:
         return PlacedBand(self.scale.place(began), self.scale.place(ended), band["is_estimate"])
 
     def place_mark(self, number: int, event: EventLine) -> Mark:
-        at = read_time(event["at"])
+        at = require_epoch_ms(event["at"])
         return Mark(
             number=number,
             x=self.scale.place(at),
@@ -175,7 +171,7 @@ class _Planner:
 
     def place_arrow(self, arrow: Arrow, rows: Mapping[str, PlacedRow]) -> Route:
         points = (arrow["source"], arrow["target"])
-        source, target = (End(rows[point["row"]], self.scale.place(read_time(point["at"]))) for point in points)
+        source, target = (End(rows[point["row"]], self.scale.place(require_epoch_ms(point["at"]))) for point in points)
         return Route(source, target, self._resolve_labels(arrow["labels"]), arrow["is_fault"])
 
 

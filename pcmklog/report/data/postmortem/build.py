@@ -243,7 +243,7 @@ def suggest_reading(report: Report) -> str:
     bundle = facts.quote_inputs(report)
     errors = facts.get_rows(report, "open_lines")
     if errors and errors[0].get("at"):
-        at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
+        at = wording.format_second(errors[0]["at"])
         moment = wording.parse_display_time(errors[0]["at"])
         if moment and (moment.utcoffset() or wording.format_other_zones(report)):
             at += f" {moment:%:z}"  # the command may run with another default zone than this report has

@@ -7,6 +7,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
+from pcmklog.report.wording import format_second
 from pcmklog.words import NOBODY, full_stop, list_first, listing
 
 CLUSTER_FORMATS = ("corosync", "pacemaker")  # how the formats of the daemons' own files begin
@@ -107,7 +108,7 @@ def list_usual_limits(report: Report) -> list[str]:
     if facts.has_no_logs(report) or not (first and last):
         return []
     return [
-        f"Anything before {_second(first)} or after {_second(last, first)} {wording.get_zone_name()}.",
+        f"Anything before {format_second(first)} or after {format_second(last, first)} {wording.get_zone_name()}.",
         "Whether the services responded to clients: the cluster logs only what its monitors detect.",
     ]
 
@@ -133,7 +134,8 @@ def _describe_limits(report: Report) -> list[str]:
 
 def _describe_unobserved(report: Report) -> Iterator[str]:
     times = [
-        f"from {_second(row['since'])} " + (f"to {_second(row['until'], row['since'])}" if row["until"] else "on")
+        f"from {format_second(row['since'])} "
+        + (f"to {format_second(row['until'], row['since'])}" if row["until"] else "on")
         for row in facts.get_rows(report, "not_observed")
     ]
     if times:
@@ -161,7 +163,3 @@ def _describe_gaps(report: Report) -> Iterator[str]:
     if not (facts.get_rows(report, "lacks") or facts.is_excerpt(report)):
         unknown = facts.get_section(report, "verdict").get("unknown") or ()
         yield from (full_stop(f"Not known: {text}") for text in unknown[:MAX_LISTED])
-
-
-def _second(iso: str, after: str | None = None) -> str:
-    return wording.format_timestamp(iso, after).split(".")[0]

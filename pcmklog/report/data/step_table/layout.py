@@ -173,16 +173,14 @@ class RowWriter:
         if not times:
             return []
         if title == self._origin:
-            ends = [self._format_clock(at) for at in (min(at for _, at in times), max(at for _, at in times))]
+            moments = [at for _, at in times]
+            ends = [wording.format_second(format_iso(at), self._day) for at in (min(moments), max(moments))]
         else:
             seconds = [self._find_origin(column).measure(at) for column, at in times]
             ends = [format_offset(min(seconds)), format_offset(max(seconds))]
         first = group[0].cells[title]
         bound = "not by " if first.awaited_until is not None else "after " * first.is_lower_bound
         return [bound + " to ".join(dict.fromkeys(ends))]
-
-    def _format_clock(self, at: float) -> str:
-        return wording.format_timestamp(format_iso(at), self._day).partition(".")[0]
 
 
 def join_phrases(times: Sequence[Prose], words: Sequence[Prose]) -> Prose:
