@@ -181,27 +181,13 @@ def get_first_evidence(finding: Row) -> Row | None:
 
 def count_starts_and_stops(report: Report, node: object) -> StartStopSummary:
     """Count the starts and stops of a node."""
-    mine, ended = (
-        [row for row in get_rows(report, "sequences") if row.get("node") == node],
-        find_last_sequence(report, node),
-    )
-    ending = (
-        f"{ended.get('kind')} {name_outcome(ended.get('outcome'), get_rows(ended, 'faults'))}"
-        if ended
-        else wording.UNKNOWN
-    )
-    return StartStopSummary(
-        _told(mine, "startup"),
-        _told(mine, "shutdown"),
-        ending,
-        bool(ended) and not is_faulty_sequence(ended or {}),
-        (ended or {}).get("outcome") == "complete",
-    )
-
-
-def find_last_sequence(report: Report, node: object) -> Row | None:
-    """Return the startup or shutdown of a node that ended last."""
-    return max((row for row in get_rows(report, "sequences") if row.get("node") == node), key=_ended, default=None)
+    sequences = [row for row in get_rows(report, "sequences") if row.get("node") == node]
+    starts, stops = _told(sequences, "startup"), _told(sequences, "shutdown")
+    if not sequences:
+        return StartStopSummary(starts, stops, wording.UNKNOWN, well=False, is_complete=False)
+    last = max(sequences, key=_ended)
+    ending = f"{last.get('kind')} {name_outcome(last.get('outcome'), get_rows(last, 'faults'))}"
+    return StartStopSummary(starts, stops, ending, not is_faulty_sequence(last), last.get("outcome") == "complete")
 
 
 def get_versions(node: Row, estimated: str = ESTIMATED) -> dict[str, str]:
@@ -319,7 +305,8 @@ def describe_coverage(report: Report) -> list[str]:
             wording.format_count(bundle.get("files") or 0, "file"),
         )
         told.append(f"{lines} in {files} read{known}")
-    told.append(f"{wording.format_count(len(get_rows(report, 'nodes')), 'node')}: {_names(report)}")
+    nodes = [str(node.get("name")) for node in get_rows(report, "nodes")]
+    told.append(f"{wording.format_count(len(nodes), 'node')}: {join_names(nodes) or 'none recognised'}")
     if not has_no_logs(report):
         told.append(_sequences(report))
     rules = get_section(report, "rules")
@@ -341,10 +328,6 @@ def group_skipped_rules(report: Report) -> list[tuple[str, str, list[str]]]:
 
 def _tallied(name: str, number: int) -> str:
     return wording.format_count(number, name) if name in {"error", "warning"} else f"{number:,} {name}"
-
-
-def _names(report: Report) -> str:
-    return join_names(str(node.get("name")) for node in get_rows(report, "nodes")) or "none recognised"
 
 
 def has_open_error(report: Report, sequence: Row) -> bool:

@@ -20,7 +20,8 @@ def merge_cluster_sections(clusters: Sequence[Cluster], activities: Sequence[Sec
     """Return the sections of several clusters as those of one report."""
     whole: Section = {"memberships": []}
     for cluster, doings in zip(clusters, activities, strict=True):
-        _add(whole, _renumbered(doings, whole))
+        for key, value in _renumbered(doings, whole).items():
+            whole[key] = whole[key] + value if key in whole else value
         whole["memberships"] += list_memberships(cluster.store)
     whole["memberships"].sort(key=lambda row: row["at"] or "")
     return whole
@@ -91,8 +92,3 @@ def _renumbered(doings: Section, whole: Section) -> Section:
             for row in doings["operations"]
         ],
     }
-
-
-def _add(whole: Section, more: Section) -> None:
-    for key, value in more.items():
-        whole[key] = whole[key] + value if key in whole else value

@@ -39,7 +39,7 @@ class CausalChain(NamedTuple):
 
 def list_causal_chains(report: Report) -> list[CausalChain]:
     """Group all findings into causal chains, in the order of their numbers."""
-    findings = {str(row["id"]): row for row in sorted(facts.get_rows(report, "findings"), key=_number)}
+    findings = {str(row["id"]): row for row in sorted(facts.get_rows(report, "findings"), key=read_finding_number)}
     effects, groups = _effects(findings), map_findings_to_incidents(report)
     named = {str(root) for root in facts.get_section(report, "verdict").get("root_causes") or ()}
     free = {key: None for key, finding in findings.items() if not _parent(finding, findings, groups)}
@@ -62,12 +62,8 @@ def map_findings_to_incidents(report: Report) -> dict[str, str]:
     }
 
 
-def map_finding_numbers(told: Iterable[CausalChain]) -> dict[str, int]:
-    """Map the id of each finding to its number, which is the same in every view and in `--around f3`."""
-    return {str(entry.finding.get("id")): _number(entry.finding) for story in told for entry in story.entries}
-
-
-def _number(finding: Row) -> int:
+def read_finding_number(finding: Row) -> int:
+    """Return the number of a finding, which is the same in every view and in `--around f3`."""
     return int("".join(filter(str.isdigit, str(finding.get("id")))) or 0)
 
 

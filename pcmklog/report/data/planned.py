@@ -21,7 +21,7 @@ from pcmklog.state.planned import Order
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import MOVES, Outage
+from pcmklog.state.resources.tables import MOVES
 from pcmklog.state.unexplained import Stop
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, format_iso, join_first, listing, times
@@ -42,13 +42,11 @@ def describe_planned(stops: Stops, may_quote: LineFilter) -> list[Entry]:
 
 def describe_others(stops: Stops, may_quote: LineFilter) -> list[Entry]:
     """Return the key `other_stops`."""
-    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others, stops.work, may_quote)]
-
-
-def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
-    if stops:
-        text = f"Earlier, a service was stopped {times(len(stops))}. The SQL view `outages` lists each stop."
-        yield make_entry(text, (), at=format_iso(stops[0][0].began), basis="logged")
+    entries = _write_entries(stops.store, stops.others, stops.work, may_quote)
+    if older := stops.older:
+        text = f"Earlier, a service was stopped {times(len(older))}. The SQL view `outages` lists each stop."
+        entries.insert(0, make_entry(text, at=format_iso(older[0][0].began), basis="logged"))
+    return entries
 
 
 def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork], may_quote: LineFilter) -> list[Entry]:

@@ -76,7 +76,8 @@ def _choose(plans: Sequence[Plan]) -> list[Plan]:
 
 def _describe(plan: Plan) -> Section:
     why = sorted(plan.why, key=lambda step: (REASON_RANKS.get(step.kind, 0), step.ts is not None))
-    actions = plan.actions if len(plan.actions) <= MAX_STEPS else sorted(plan.actions, key=_is_well)
+    failed_first = sorted(plan.actions, key=lambda step: step.outcome != FAILED)
+    actions = plan.actions if len(plan.actions) <= MAX_STEPS else failed_first
     return {
         "number": plan.number,
         "input": plan.saved,
@@ -90,10 +91,6 @@ def _describe(plan: Plan) -> Section:
         "planned": _describe_steps(actions[:MAX_STEPS]),
         "planned_left_out": len(actions[MAX_STEPS:]),
     }
-
-
-def _is_well(step: Step) -> bool:
-    return step.outcome != FAILED
 
 
 def _describe_steps(steps: Iterable[Step]) -> list[Section]:

@@ -24,7 +24,8 @@ def escape_markdown(text: object) -> str:
     >>> print(escape_markdown(r"*Stop* key\x2dsync@eu:1.service."))
     \*Stop\* `key\x2dsync@eu:1.service`.
     """
-    return _escaped(wording.flatten_text(str(text)))
+    pieces = enumerate(LINKED.split(wording.flatten_text(str(text))))
+    return "".join(format_code_span(piece) if at % 2 else SPECIAL.sub(r"\\\1", piece) for at, piece in pieces)
 
 
 def format_code_span(text: object) -> str:
@@ -47,14 +48,6 @@ def format_table(heads: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
     heads = list(heads)
     lines = [heads, ["---"] * len(heads), *([str(cell) for cell in row] for row in rows)]
     return "\n".join(f"| {' | '.join(line)} |" for line in lines)
-
-
-def _escaped(text: str) -> str:
-    """Give text that Markdown leaves as it is, and in which a tracker finds nobody to be told and nothing to link."""
-    pieces = LINKED.split(text)
-    return "".join(
-        format_code_span(piece) if at % 2 else SPECIAL.sub(r"\\\1", piece) for at, piece in enumerate(pieces)
-    )
 
 
 def _longest_run(text: str) -> int:

@@ -41,7 +41,7 @@ def write_bundle_facts(report: Report) -> list[Block]:
 
 def write_status(report: Report) -> list[Block]:
     """Return what status commands showed."""
-    snapshots = status_output.list_snapshots(report)
+    snapshots = facts.get_rows(report, "snapshots")
     texts = (
         shorten_plainly(f"{status_output.format_title(snapshot)}: {status_output.summarize_snapshot(snapshot)}")
         for snapshot in snapshots[:MAX_ITEMS]

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 
 TITLE = "State when the bundle was made"
@@ -23,11 +22,6 @@ class StatusItem(NamedTuple):
     state: str
     well: bool
     line: int
-
-
-def list_snapshots(report: Report) -> list[Row]:
-    """Return the status snapshots of a report."""
-    return facts.get_rows(report, "snapshots")
 
 
 def format_title(snapshot: Row) -> str:

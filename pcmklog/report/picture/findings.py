@@ -35,7 +35,6 @@ class FindingMark(NamedTuple):
 def list_finding_marks(report: Report) -> list[FindingMark]:
     """Return the marks of all findings that have a time, the most severe first."""
     chains = order.list_causal_chains(report)
-    numbers = order.map_finding_numbers(chains)
     ranks = {str(chain.root.get("id")): chain.rank for chain in chains}
     marks = []
     for row in facts.get_rows(report, "findings"):
@@ -46,7 +45,7 @@ def list_finding_marks(report: Report) -> list[FindingMark]:
         marks.append(
             FindingMark(
                 id=key,
-                number=numbers[key],
+                number=order.read_finding_number(row),
                 node=str(row["node"]) if row.get("node") else None,
                 nodes=[*map(str, row.get("nodes") or ())],
                 at=at,

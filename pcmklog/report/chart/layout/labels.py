@@ -185,7 +185,8 @@ class _Labeller:
 
     def propose_notes(self) -> Iterator[Label]:
         for avoided in (self._folds, []):
-            gap = max(list_gaps(self._axis, [*self._taken, *self._bars, *avoided]), key=_get_width, default=None)
+            gaps = list_gaps(self._axis, [*self._taken, *self._bars, *avoided])
+            gap = max(gaps, key=lambda gap: gap.width, default=None)
             text = shorten_text(self._row.note, LABEL, gap.width - 2 * PADDING) if gap else ()
             if gap and text and (text == self._row.note or not avoided):
                 yield self._align(Label(text, 0, 0, "start", LABEL, "note"), gap, "start")
@@ -292,10 +293,6 @@ def _select_short(labels: Sequence[Text]) -> Sequence[Text]:
 def _list_unsuitable(label: Label) -> Sequence[str]:
     """Return the kinds of bars on which a label would be hard to read, or would seem to be their own."""
     return (*BACKGROUNDS, "waiting", "planned") if label.style == "beside" else ("running", "silent")
-
-
-def _get_width(extent: Extent) -> float:
-    return extent.width
 
 
 def _make_side_label(bar: PlacedBar, text: Text) -> Label:

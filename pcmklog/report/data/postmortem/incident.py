@@ -11,11 +11,11 @@ from pcmklog.report import wording
 from pcmklog.report.data.postmortem import claim_entries
 from pcmklog.report.data.postmortem.claim_entries import add_comparison_entries, make_claim_entry, write_claim
 from pcmklog.report.data.postmortem.key_steps import list_key_steps
-from pcmklog.report.data.postmortem.types import Entry, Incident, Steps, list_plan_steps, make_entry, omit_from_summary
+from pcmklog.report.data.postmortem.types import Entry, Incident, Steps, list_plan_steps, make_entry
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.narrative.claims import word_mechanism
 from pcmklog.report.narrative.clauses.claims import describe_claim
-from pcmklog.report.narrative.clauses.conclusions import describe_grounds, describe_reactions
+from pcmklog.report.narrative.clauses.conclusions import describe_grounds, select_reactions
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.prose import join_sentences, spell, unmarked
 from pcmklog.report.narrative.types import WORDING
@@ -175,8 +175,8 @@ def write_plan(plan: Plan) -> Steps:
 def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
     """Yield how the cluster answers such faults in general, and then the settings that decided here."""
     shown = {told.decision.entry for told in report.decisions if told.is_shown}
-    for text in describe_reactions(report.findings, shown, has_outage=bool(report.outages)):
-        yield omit_from_summary(make_entry(text, basis="inferred"))
+    for reaction in select_reactions(report.findings, shown, has_outage=bool(report.outages)):
+        yield make_entry(reaction["text"], basis="inferred") | {"is_omitted": True, "brief": ""}
     if report.decisions:
         from pcmklog.report.data.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 

@@ -486,12 +486,6 @@ def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
     return [(heading, entries) for heading, entries in left if entries]
 
 
-def omit_from_summary(entry: Entry) -> Entry:
-    """Mark an entry as one that only the long views show, and return it."""
-    entry["is_omitted"], entry["brief"] = True, ""
-    return entry
-
-
 def list_entries(incident: Incident) -> list[Entry]:
     """Return the statements of all parts, also those that no view shows."""
     return [entry for part in LABELS for entry in incident.get(part, ())]

@@ -144,11 +144,6 @@ def describe_mechanism(claim: Claim) -> str:
     return next(filter(None, (fill_phrase("mechanisms", key, names) for key in keys)), "")
 
 
-def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[str]:
-    """Return why the cluster answers these faults as it did, for a reader who does not know Pacemaker."""
-    return [reaction["text"] for reaction in select_reactions(findings, decisions, has_outage=has_outage)]
-
-
 def select_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[Mapping[str, Any]]:
     """Return the entries of the table of reactions that apply to these faults."""
     codes = {one.id: one.code for one in findings}
