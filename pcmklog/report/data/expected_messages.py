@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.common import packaged
 from pcmklog.common.windows import MEMBERSHIP_LINES_S, SAME_MOMENT_S
 from pcmklog.database.near import has_time_between
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.window import Window
 from pcmklog.model import Event, Finding
@@ -38,9 +39,7 @@ class _History:
     """When the nodes were away, and when they gained quorum."""
 
     def __init__(self, store: Store) -> None:
-        self._absences: dict[str, list[Absence]] = {}
-        for absence in sorted(read_absences(store), key=lambda own: own.left):
-            self._absences.setdefault(absence.node, []).append(absence)
+        self._absences = group_rows(sorted(read_absences(store), key=lambda own: own.left), "node")
         self._gains: dict[str | None, list[float]] = {}
         for event in store.events("quorum.gained"):
             if event.ts is not None:

@@ -6,14 +6,13 @@ from typing import NamedTuple
 from markupsafe import Markup
 
 from pcmklog.report.blocks.model import Block, Items, Paragraph, Text, make_paragraphs, plain
-from pcmklog.report.data.postmortem.types import PREVENT, RESTORE
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import find_outcome
 from pcmklog.report.parts.account import Account
-from pcmklog.report.parts.actions import split_actions
+from pcmklog.report.parts.actions import PREVENT, REMOVE_CAUSE, RESTORE, split_actions
 from pcmklog.words import join_in_order
 
-FIND_CAUSE, REMOVE_CAUSE = "Find the cause", "Remove the cause"
+FIND_CAUSE = "Find the cause"
 RESTORE_CLUSTER = "Restore the cluster"
 READ_WARNING = "Read this warning first"
 

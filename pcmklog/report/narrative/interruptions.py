@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.grouping.period import find_places, is_fault
 from pcmklog.report.narrative.lengths import count_seconds, spell_duration
 from pcmklog.report.narrative.prose import be, compose, list_prose, say
@@ -71,10 +72,7 @@ def _is_in_standby(entries: Sequence[Entry], fencing: Entry) -> bool:
 
 def describe_fencings(entries: Sequence[Entry]) -> Iterator[Prose]:
     """Yield when each node was fenced."""
-    by_node: dict[str, list[Entry]] = {}
-    for entry in entries:
-        if entry.is_fencing and entry.node:
-            by_node.setdefault(entry.node, []).append(entry)
+    by_node = group_rows((entry for entry in entries if entry.is_fencing and entry.node), "node")
     for node, own in by_node.items():
         moments = [f"about {clock(entry.ts)}" if entry.bounds else clock(entry.ts) for entry in own]
         if len(own) > MAX_TIMES:

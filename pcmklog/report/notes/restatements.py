@@ -5,12 +5,12 @@ doubt, it says yes, because a missing passage does less harm than a published on
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.quotations import format_message, strip_message_prefix
-from pcmklog.report.chart.types import Bar, Row
+from pcmklog.report.chart.types import list_rows
 from pcmklog.report.data.postmortem.types import Incident
 from pcmklog.report.narrative.types import EventLine, Prose, Span
 from pcmklog.report.notes.timeline_edits import list_own_events
@@ -58,7 +58,7 @@ def withdraw_chart_labels(incident: Incident) -> None:
     if not edited or not (chart := incident.get("chart")):
         return
     for lane in chart["lanes"]:
-        for bar in _list_bars(lane["rows"]):
+        for bar in (bar for row in list_rows(lane["rows"]) for bar in row["bars"]):
             place = facts.format_location(bar["line"]) if bar["line"] else ""
             edges = [wording.require_epoch_ms(at) for at in (bar["began"], bar["ended"])]
             labels = [*map(_spell, bar["labels"])]
@@ -71,12 +71,6 @@ def _is_shown_by_bar(entry: EntryTraces, lane: str, place: str, edges_ms: Sequen
     is_at_edge = entry.at_ms is not None and any(abs(edge - entry.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
     has_line = bool(place) and place == entry.place
     return (lane != "service" and has_line and is_at_edge) or any(map(entry.has_phrase_in, labels))
-
-
-def _list_bars(rows: Sequence[Row]) -> Iterator[Bar]:
-    for row in rows:
-        yield from row["bars"]
-        yield from _list_bars(row.get("details", ()))
 
 
 def _is_long_name(text: str) -> bool:

@@ -7,8 +7,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 from pcmklog.words import listing
 
-STATUS = {"holds": "OK", "violated": "violated", "not checkable": "cannot be checked"}
-COUNTED = {"violated": "violated", "holds": "OK", "not checkable": "cannot be checked"}
+STATUS = {"violated": "violated", "holds": "OK", "not checkable": "cannot be checked"}
 STEPS = (
     ("loss noticed by the other nodes", "loss not noticed by the other nodes"),
     ("recovery calculated", "no recovery calculated"),
@@ -47,7 +46,7 @@ def list_invariant_checks(report: Report) -> list[InvariantCheck]:
 def summarize_invariants(report: Report) -> str:
     """Count the invariants by status in one line; return "" for a report that has none."""
     found = [str(row.get("status")) for row in facts.get_rows(report, "invariants")]
-    return ", ".join(f"{found.count(status)} {word}" for status, word in COUNTED.items() if status in found)
+    return ", ".join(f"{found.count(status)} {word}" for status, word in STATUS.items() if status in found)
 
 
 def describe_fencing(row: Row) -> str:

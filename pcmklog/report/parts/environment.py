@@ -36,6 +36,12 @@ def name_cluster(report: Report) -> Text:
     return [*plain("cluster "), Piece(name, "name")] if name else []
 
 
+def open_with_cluster(report: Report) -> Text:
+    """Return the same for the beginning of a sentence."""
+    cluster = name_cluster(report)
+    return [Piece(cluster[0].text.capitalize()), *cluster[1:]] if cluster else []
+
+
 def describe_software(report: Report) -> str:
     """Return the products with their versions, and the stack unless it is the current one."""
     found: dict[str, dict[str, None]] = {product: {} for product in PRODUCTS}
@@ -134,9 +140,9 @@ def write_context(writer: Writer, *, has_period: bool = False) -> list[Block]:
 def _describe_cluster(report: Report) -> Text:
     """Return the name of the cluster, its nodes and its software."""
     nodes = [str(node["name"]) for node in facts.list_members(report) if node["name"] != NOBODY]
-    if subject := name_cluster(report):
-        subject = [Piece(subject[0].text.capitalize()), *subject[1:]]
-        subject += [Piece(" ("), *list_names(nodes), Piece(")")] if nodes else []
+    subject = open_with_cluster(report)
+    if subject and nodes:
+        subject = [*subject, Piece(" ("), *list_names(nodes), Piece(")")]
     elif nodes:
         subject = [*plain("Nodes " if nodes[1:] else "Node "), *list_names(nodes)]
     return end_sentence(join_texts(subject, plain(describe_software(report)), separator=", "))
@@ -161,10 +167,7 @@ def _describe_times(report: Report, *, has_period: bool) -> str:
 def write_header(writer: Writer) -> list[Block]:
     """Return the line below the title of a summary."""
     report = writer.report
-    cluster = name_cluster(report)
-    if cluster:
-        cluster = [Piece(cluster[0].text.capitalize()), *cluster[1:]]
-    subject = join_texts(cluster, plain(describe_software(report)), separator=", ")
+    subject = join_texts(open_with_cluster(report), plain(describe_software(report)), separator=", ")
     period = describe_period(report)
     has_logs = all(facts.get_section(report, "bundle").get("span") or [None])
     when = f"{'Logs from' if has_logs else 'Input from'} {period}." if period else ""

@@ -6,7 +6,6 @@ from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
     Listing,
-    Piece,
     Text,
     end_sentence,
     join_texts,
@@ -25,7 +24,7 @@ from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.parts import proof
 from pcmklog.report.parts.account import Account
-from pcmklog.report.parts.environment import PRODUCTS, describe_corrections, describe_period, name_cluster
+from pcmklog.report.parts.environment import PRODUCTS, describe_corrections, describe_period, open_with_cluster
 from pcmklog.report.parts.events import write_event_table
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.words import NODE_TIME, listing
@@ -37,14 +36,12 @@ MIN_EVENTS = 2  # a single one would repeat the title
 def write_header(writer: Writer) -> list[Block]:
     """Return the cluster and the versions that the input names, and the time zone if it is known."""
     report = writer.report
-    if cluster := name_cluster(report):
-        cluster = [Piece(cluster[0].text.capitalize()), *cluster[1:]]
     products = []
     for product in PRODUCTS:
         versions = {facts.get_section(node, "versions").get(product) for node in facts.list_members(report)}
         if named := sorted(str(version) for version in versions if version):
             products.append(f"{facts.format_product_name(product)} {listing(named)}")
-    subject = end_sentence(join_texts(cluster, plain(", ".join(products)), separator=", "))
+    subject = end_sentence(join_texts(open_with_cluster(report), plain(", ".join(products)), separator=", "))
     return make_paragraphs(join_texts(subject, plain(_describe_zone(report))), tone="quiet")
 
 

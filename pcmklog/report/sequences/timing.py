@@ -114,8 +114,7 @@ def find_longest_wait(walk: TimedSequence) -> StepWait | None:
 
 def describe_good_sequences(report: Report) -> str:
     """Return a sentence on the startups and shutdowns that completed normally; "" if none did."""
-    walks = map(build_timed_sequence, list_marked_sequences(report))
-    good = [walk for walk in walks if walk.well and walk.sequence.get("outcome") == "complete"]
+    good = [walk for walk in list_timed_sequences(report) if walk.well and walk.sequence.get("outcome") == "complete"]
     good = [walk for walk in good if not facts.has_open_error(report, walk.sequence)]
     counted = []
     for kind in ("startup", "shutdown"):

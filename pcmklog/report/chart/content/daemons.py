@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.database.rows import group_rows
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report.chart.content.rows import stack_phases
 from pcmklog.report.chart.content.tracks import Period, Track, group_alike, label, merge_tracks, name_all, stack_periods
@@ -86,9 +87,7 @@ def _list_named_ends(tracks: Iterable[Track]) -> Iterator[Period]:
 def _build_tree(store: Store, lives: Sequence[Life], frame: Frame) -> list[Track]:
     """Return a row for each daemon, below that of the daemon that forked it."""
     names = {life.run.id: life.run.daemon for life in lives}
-    by_name: dict[str, list[Life]] = {}
-    for life in lives:
-        by_name.setdefault(life.run.daemon, []).append(life)
+    by_name = group_rows(lives, "run.daemon")
     children: dict[str, list[str]] = {}
     for name, series in by_name.items():
         parents = (names[life.run.parent] for life in series if life.run.parent in names)

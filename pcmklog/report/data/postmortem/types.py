@@ -36,7 +36,6 @@ PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 NOTES = "notes"  # the basis of an author's statement
 LINES_HEADING = "What the warnings and errors mean"
-RESTORE, PREVENT = "Restore the service", "Prevent a recurrence"
 
 
 class DecidingSetting(TypedDict):
