@@ -6,7 +6,7 @@ from html import unescape
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.blocks.model import Code, Fields, Items, Paragraph, Piece, Section, Table, TableRow, spell_plainly
+from pcmklog.report.blocks.model import Code, Items, Paragraph, Piece, Section, Table, TableRow, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.parts.account import list_accounts
@@ -38,7 +38,7 @@ def test_a_citation_shows_its_short_form_and_opens_the_whole_path(short, whole):
 def test_no_text_is_markup_in_any_block(kind):
     text = [Piece(ODD, kind, {"file": ODD, "line": 1})]
     table = Table(["Event"], [TableRow([text], 0)], main_column=0)
-    shown = format_blocks([Section(text, [Items([[Paragraph(text), Code([ODD])]], 1), table, Fields([("A", text)])])])
+    shown = format_blocks([Section(text, [Items([[Paragraph(text), Code([ODD])]], 1), table])])
     assert ("<i>" in shown, "\u202e" in shown) == (False, False)
     assert read_words(shown).count('<i>"a" & `b`</i>') == 5
 

@@ -83,12 +83,6 @@ class Table(NamedTuple):
     first_peer: int = 0
 
 
-class Fields(NamedTuple):
-    """Labelled facts."""
-
-    fields: Sequence[tuple[str, Text]]
-
-
 class Section(NamedTuple):
     """Blocks below a heading.  If it `is_inline`, the heading is a label that opens the first paragraph."""
 
@@ -98,7 +92,7 @@ class Section(NamedTuple):
     incident: str = ""  # the id of the incident that the section is about, if it is one of several
 
 
-Block = Paragraph | Code | Listing | Items | Table | Fields | Section
+Block = Paragraph | Code | Listing | Items | Table | Section
 
 
 class Document(NamedTuple):

@@ -15,7 +15,6 @@ from pcmklog.report.blocks.code_blocks import fence_code
 from pcmklog.report.blocks.model import (
     Block,
     Code,
-    Fields,
     Items,
     ListedLine,
     Listing,
@@ -127,8 +126,6 @@ def _split_block(block: Block) -> Unit:
             return Unit("", block, [Unit("", row) for row in block.rows])
         case Listing():
             return Unit("", block, [Unit("", line) for line in block.lines])
-        case Fields():
-            return _split_block(Items([[Paragraph([Piece(f"{label}: "), *text])] for label, text in block.fields]))
         case _:
             return Unit("", block)
 

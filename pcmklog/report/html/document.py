@@ -7,19 +7,7 @@ from typing import assert_never
 from markupsafe import Markup, escape
 
 from pcmklog.report import facts, wording
-from pcmklog.report.blocks.model import (
-    Block,
-    Code,
-    Fields,
-    Items,
-    Listing,
-    Paragraph,
-    Piece,
-    Section,
-    Table,
-    TableRow,
-    Text,
-)
+from pcmklog.report.blocks.model import Block, Code, Items, Listing, Paragraph, Piece, Section, Table, TableRow, Text
 from pcmklog.report.html.prose import format_citation, format_command, format_line_link
 
 DEEPEST_HEADING = 6
@@ -68,9 +56,6 @@ def _format_block(block: Block, level: int) -> Markup:  # noqa: PLR0911 - one fo
             return _format_items(block, level)
         case Table():
             return _format_table(block)
-        case Fields():
-            field = Markup("<dt>{}</dt><dd>{}</dd>")
-            return _make_element("dl", _join(field.format(label, format_text(text)) for label, text in block.fields))
         case Section():
             heading = _make_element(f"h{min(level, DEEPEST_HEADING)}", format_text(block.heading))
             content = heading + format_blocks(block.blocks, level + 1)

@@ -10,7 +10,6 @@ from pcmklog.report.blocks.model import (
     Block,
     Code,
     Document,
-    Fields,
     Items,
     Listing,
     Paragraph,
@@ -92,8 +91,6 @@ def _write_block(block: Block, level: int) -> Iterator[str]:
         case Table():
             rows = (_write_cells(row.cells, row.emphasis) for row in block.rows)
             yield format_table(map(escape_markdown, block.heads), rows)
-        case Fields():
-            yield "\n".join(f"- **{label}:** {format_text(text)}" for label, text in block.fields)
         case Section():
             yield from _write_section(block, level)
         case _:

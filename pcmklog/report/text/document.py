@@ -12,7 +12,6 @@ from pcmklog.report.blocks.model import (
     Block,
     Code,
     Document,
-    Fields,
     Items,
     Listing,
     Paragraph,
@@ -79,8 +78,6 @@ class _Layout:
                 return self._write_items(block, indent)
             case Table():
                 return self._write_table(block, indent)
-            case Fields():
-                return self._write_fields(block, indent)
             case Section():
                 return self._write_section(block, indent)
             case _:
@@ -135,16 +132,6 @@ class _Layout:
             if isinstance(block, Paragraph)
             else self._write_block(block, indent)
         )
-
-    def _write_fields(self, fields: Fields, indent: int) -> Iterator[Line]:
-        margin = indent + max((len(label) for label, _ in fields.fields), default=0) + GAP
-        for label, text in fields.fields:
-            if self._width - margin < MIN_MAIN_COLUMN:
-                yield from (*self.wrap(plain(label), indent, "strong"), *self.wrap(text, indent + INDENT))
-                continue
-            first, *others = self.wrap(text, margin)
-            yield Line.assemble(" " * indent, (label, STYLES["strong"]), first[indent + len(label) :])
-            yield from others
 
     def _write_table(self, table: Table, indent: int) -> Iterator[Line]:
         filled = [place for place in range(len(table.heads)) if any(row.cells[place] for row in table.rows)]
