@@ -14,7 +14,7 @@ from pcmklog.incidents.claims.observed import Observed
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import AdviceStep, Line
 from pcmklog.query import timeline
-from pcmklog.report.data.postmortem.types import LABELS
+from pcmklog.report.data.postmortem.types import PARTS
 from pcmklog.state.config import changes
 from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit
@@ -41,7 +41,7 @@ def list_claims(report):
     entries = [
         (part, entry | {"text": None} if entry["finding"] or part == "impact" else entry)
         for incident in postmortem["incidents"]
-        for part in ("title", *LABELS)
+        for part in ("title", *PARTS)
         for entry in ([incident[part]] if part == "title" else incident.get(part, ()))
     ]
     steps = [[one[key] for key in ("actions", "steps_of", "prevention", "picture")] for one in postmortem["incidents"]]

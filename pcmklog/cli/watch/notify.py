@@ -14,13 +14,7 @@ from pcmklog.cli.watch.analysis import Details, DetectedIncident
 from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
 from pcmklog.model import PcmklogError
 from pcmklog.report import facts, wording
-from pcmklog.report.data.postmortem.types import LABELS as PART_LABELS
-from pcmklog.report.wording import (
-    escape_json_controls,
-    flatten_text,
-    parse_display_time,
-    parse_utc_time,
-)
+from pcmklog.report.wording import escape_json_controls, flatten_text, parse_display_time, parse_utc_time
 from pcmklog.words import NOBODY, listing
 
 Say = Callable[[str], None]
@@ -31,7 +25,7 @@ MAX_RUNNING = 8  # commands at a time
 MAX_NAMED_LOGS = 3  # logs that are named at the beginning
 COLOURS = {"critical": "1;31", "error": "31", "warning": "33", RESOLVED: "32"}
 
-LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": PART_LABELS["worse"]}
+LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": "Contributing factors"}
 BASES = {"same time": " (around the same time)"}
 """What is added to a statement whose link to the incident is not logged and does not follow from names."""
 

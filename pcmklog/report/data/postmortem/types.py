@@ -1,7 +1,7 @@
 """The shape of the key `postmortem`.  Every text in it is a finished sentence, with times in the display zone."""
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal, NotRequired, TypedDict
+from typing import Any, Final, Literal, NotRequired, TypedDict
 
 from pcmklog.incidents.impact.stops import WorkOutcome
 from pcmklog.report.chart.types import Chart
@@ -9,29 +9,11 @@ from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative
 from pcmklog.report.sequences.types import Waterfall
 
-Part = Literal[
-    "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks", "grounds", "reactions", "key_lines",
-]  # fmt: skip
-LABELS: dict[Part, str] = {
-    "impact": "Impact",
-    "trigger": "Trigger",
-    "failure": "Failure",
-    "cause": "Root cause",
-    "grounds": "Explanation",
-    "suspects": "Possible causes",
-    "evidence": "Evidence",
-    "key_lines": "Nearby log messages",
-    "nearby": "Around the same time",
-    "worse": "Contributing factors",
-    "reactions": "Cluster response",
-    "related": "Related events",
-    "ruled_out": "Ruled out",
-    "state": "Final state",
-    "done": "Actions taken",
-    "remarks": "Remarks",
-}
-"""The parts of an incident in the order of reading, with their headings."""
+PARTS: Final = (
+    "impact", "trigger", "failure", "cause", "grounds", "suspects", "evidence", "key_lines", "nearby", "worse",
+    "reactions", "related", "ruled_out", "state", "done", "remarks",
+)  # fmt: skip
+"""The keys of an incident that are lists of entries, in the order of reading."""
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 NOTES = "notes"  # the basis of an author's statement
@@ -487,7 +469,7 @@ def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
 
 def list_entries(incident: Incident) -> list[Entry]:
     """Return the statements of all parts, also those that no view shows."""
-    return [entry for part in LABELS for entry in incident.get(part, ())]
+    return [entry for part in PARTS for entry in incident.get(part, ())]
 
 
 def is_concluded(incident: Incident) -> bool:
