@@ -10,8 +10,7 @@ from pathlib import Path
 from pcmklog.common import packaged
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.parsers.software.facts import list_software
-from pcmklog.report.html.environment import make_environment
-from pcmklog.report.html.template_cache import TemplateCache, name_template
+from pcmklog.report.html.environment import TemplateCache, make_environment, name_template
 
 PACKAGE = Path(packaged.__file__).parents[1]
 READ_TOGETHER = (PACKAGE / "parsers/messages", PACKAGE / "rules/known/problems")

@@ -10,8 +10,7 @@ import pytest
 
 from pcmklog.analyze import analyze, timeline_entries
 from pcmklog.report import render
-from pcmklog.report.chart.bundle.build import build_bundle_chart
-from pcmklog.report.chart.bundle.folding import Position, group_neighbours
+from pcmklog.report.chart.bundle.build import Position, build_bundle_chart, group_neighbours
 from pcmklog.report.chart.bundle.summary import MAX_BARS, summarize_chart
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.types import list_rows

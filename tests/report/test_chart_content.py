@@ -10,8 +10,8 @@ from pcmklog.pipeline import examine, explain
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report.chart.content.focus import choose_focus
 from pcmklog.report.chart.content.tracks import Period, stack_periods
-from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.notes.note_incident import drop_inferences
 from pcmklog.timeline.phases.model import Frame, SpanIndex
 from pcmklog.words import format_iso
 from tests.support.chart_invariants import list_chart_faults, list_rows

@@ -16,8 +16,7 @@ from pcmklog.report.html.scripts import read_asset
 from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import fonts, png, svg
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
-from pcmklog.report.picture.chart import build_chart_scene
-from pcmklog.report.picture.chart_styles import COLOURS
+from pcmklog.report.picture.chart import COLOURS, build_chart_scene
 from pcmklog.report.picture.shapes import Scene, TextLabel
 from tests.support.charts import bar, chart, event, lane, make_late_start, make_random_chart, make_writer, row
 from tests.support.report_samples import EVIL

@@ -40,7 +40,7 @@ def test_no_text_is_markup_in_any_block(kind):
     table = Table(["Event"], [TableRow([text], 0)], main_column=0)
     shown = format_blocks([Section(text, [Items([[Paragraph(text), Code([ODD])]], 1), table])])
     assert ("<i>" in shown, "\u202e" in shown) == (False, False)
-    assert read_words(shown).count('<i>"a" & `b`</i>') == 5
+    assert read_words(shown).count('<i>"a" & `b`</i>') == 4
 
 
 def test_each_command_has_a_copy_button_but_the_lines_of_a_file_share_one():

@@ -5,7 +5,7 @@ import pytest
 from pcmklog import analyze, pipeline
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.parts.timeline_rows import KeyedEvent, select_shown_rows
+from pcmklog.report.parts.events import KeyedEvent, select_shown_rows
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.row_invariants import list_missing_rows
 

@@ -11,13 +11,13 @@ from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.query.helper import compute_beside
 from pcmklog.report.data.assemble import map_origins
-from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.file_list import list_other_sources
 from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
 from pcmklog.report.data.lines.event_log import build_event_log
 from pcmklog.report.data.lines.selection import Place, collect_raw_lines
 from pcmklog.report.data.lines.withheld import withhold_quotations
 from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.report.data.settings_matrix import summarize_checks
 from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.words import shown_in

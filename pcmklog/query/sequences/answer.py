@@ -19,7 +19,7 @@ from pcmklog.model import Line, PcmklogError
 from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.data.paths import list_cited_files, list_short_paths
-from pcmklog.report.data.processes import list_processes
+from pcmklog.report.data.sequences import list_processes
 from pcmklog.report.data.step_table.selection import find_table, list_overview
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.step_table.types import StepTable

@@ -39,8 +39,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import Prose, Span
 from pcmklog.report.notes.note_steps import list_noted_steps
-from pcmklog.report.notes.restatements import EntryTraces
-from pcmklog.report.notes.withdrawal import trace_edited_entries
+from pcmklog.report.notes.restatements import EntryTraces, trace_edited_entries
 from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]

@@ -9,7 +9,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Line, Section
 from pcmklog.report.chart.content.focus import parse_time
-from pcmklog.report.narrative.clauses.waits import name_wait
+from pcmklog.report.narrative.clauses.outages import name_wait
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store

@@ -26,7 +26,6 @@ from pcmklog.report import use_report_zone
 from pcmklog.report.chart.bundle.span import build_span
 from pcmklog.report.data.advice import add_advice_left, keep_first_steps
 from pcmklog.report.data.changes import list_config_changes
-from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.coverage import build_coverage_keys, list_unchecked_rules
@@ -44,14 +43,12 @@ from pcmklog.report.data.planned import describe_others, describe_planned, descr
 from pcmklog.report.data.postmortem.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.data.postmortem.scope import list_log_limits
 from pcmklog.report.data.postmortem.types import Entry, LineAccount, Paste, Postmortem, WorkEntry, make_entry
-from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
 from pcmklog.report.data.result import Result, decide_result, withhold_blind_all_clear
-from pcmklog.report.data.sections import build_activity_keys
-from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_rows, build_sequence_rows
+from pcmklog.report.data.sections import build_activity_keys, list_hana_secondaries, list_snapshots
+from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_rows, build_sequence_rows, list_processes
 from pcmklog.report.data.services import list_services, list_unobserved
-from pcmklog.report.data.settings_matrix import list_settings
-from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
+from pcmklog.report.data.settings_matrix import list_settings, summarize_checks
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.data.types import Report

@@ -7,12 +7,12 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
-MOST = 500
+MAX_CHANGES = 500
 
 
 def list_config_changes(store: Store) -> list[dict[str, Any]]:
     """Return the configuration changes in chronological order; only the latest if there are very many."""
-    found = read_changes(store)[-MOST:]
+    found = read_changes(store)[-MAX_CHANGES:]
     proofs = store.evidences([change.proof for change in found], most=1)
     return [
         {

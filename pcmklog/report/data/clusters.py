@@ -6,9 +6,9 @@ from pcmklog.incidents.grouping.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.advice import keep_first_steps
-from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.over_time import list_memberships
 from pcmklog.report.data.result import decide_result, list_leading_traps
+from pcmklog.report.data.settings_matrix import summarize_checks
 from pcmklog.report.data.verdict import Verdict, complete_verdict, serialize_verdict, write_verdict
 from pcmklog.report.facts import Row
 from pcmklog.rules.advice.final_state import read_final_state

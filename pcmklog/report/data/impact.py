@@ -10,10 +10,7 @@ from pcmklog.model import Evidence, Section
 from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.report.data.services import serialize_outage
 from pcmklog.report.narrative.clauses.claims import describe_claim
-from pcmklog.report.narrative.clauses.outages import MAX_NODES
-from pcmklog.report.narrative.clauses.waits import (
-    describe_parts,
-)
+from pcmklog.report.narrative.clauses.outages import MAX_NODES, describe_parts
 from pcmklog.report.narrative.end_states import describe_end_states
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.left_down import DownService, Fate

@@ -1,38 +1,62 @@
-"""The stops that are no incident in sentences, for the keys `planned` and `other_stops` of the post-mortem."""
+"""Word what was done outside the incidents, for the post-mortem's keys `planned_work`, `planned` and `other_stops`."""
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
 from pcmklog.common.windows import FAILBACK_S, REACTION_S
+from pcmklog.database.rows import group_rows
+from pcmklog.incidents.causes.suspects.missteps import list_misstep_remedies
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.impact.downtime import list_down_meanwhile, measure_downtime
 from pcmklog.incidents.impact.stops import Stops, ToldWork, _find_work
+from pcmklog.incidents.steps.action import render_step
+from pcmklog.model import Finding, Line
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
-from pcmklog.report.data.planned_work import write_work_entry
 from pcmklog.report.data.postmortem.types import Entry, WorkEntry, make_entry
-from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
+from pcmklog.report.narrative.clauses.planned_work import describe_misstep, describe_step, describe_steps
+from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_total
 from pcmklog.report.narrative.outage_sentences import describe_outage
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.membership.missing_members import list_members_without_logs, list_unobserved_periods
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
-from pcmklog.state.planned import Order
-from pcmklog.state.procedures.model import WorkStep
+from pcmklog.state.planned import Order, list_interrupted
+from pcmklog.state.procedures.model import MAINTENANCES, STEP_REACTION_S, Work, WorkStep
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import MOVES
+from pcmklog.state.resources.tables import MOVES, Outage
+from pcmklog.state.sequences.coverage import Span
 from pcmklog.state.unexplained import Stop
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, format_iso, join_first, listing, times
+from pcmklog.words import (
+    capitalize_clause,
+    clock,
+    format_iso,
+    full_stop,
+    join_first,
+    list_first,
+    listing,
+    natural,
+    times,
+    told_on,
+)
 
-MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
+
+MODES = ("standby", *MAINTENANCES)
+MAX_SERVICES = 3  # that are named in an entry
+MAX_COMMANDS, MAX_COMMAND_CHARACTERS = 2, 120  # in one sentence; the steps of an entry have all commands
 
 
 def describe_work(stops: Stops, may_quote: LineFilter) -> list[WorkEntry]:
     """Return the key `planned_work`."""
-    return [write_work_entry(stops.store, told, may_quote) for told in stops.work]
+    return [_write_work_entry(stops.store, told, may_quote) for told in stops.work]
 
 
 def describe_planned(stops: Stops, may_quote: LineFilter) -> list[Entry]:
@@ -141,3 +165,189 @@ def _describe_order(order: Order | None) -> str:
         return f"{opening} {order.text}"
     edits = join_first(order.edits, MAX_EDITS, "; ")
     return f"{opening} {order.user or 'somebody'} changed the configuration with {order.tool}: {edits}."
+
+
+def _write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> WorkEntry:
+    """Return the entry of a piece of work.  It quotes only the lines that pass `may_quote`."""
+    work = told.work
+    ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
+    unobserved = _list_unobserved(store, work)
+    with told_on(work.began):
+        period, groups = _describe_period(work, ended), _group_steps(work)
+        acts = [describe_steps(group) + _cite_commands(store, group, may_quote) for group in groups]
+        record = _write_sentences(period, [*acts, *_describe_ends(work, groups)])
+        cost = [*_describe_halts(work), *_describe_cost(store, told), *map(_describe_unobserved, unobserved)]
+        facts = [full_stop(capitalize_clause(describe_misstep(misstep))) for misstep in work.missteps]
+        text = " ".join((record, *cost, *facts))
+        brief = " ".join((_write_sentences(period, [*map(describe_steps, groups)]), *facts))
+        steps = _write_steps(store, work, may_quote)
+    entry: WorkEntry = {
+        "procedure": work.procedure.name,
+        "text": text,
+        "brief": brief,
+        "began": format_iso(work.began) or "",
+        "ended": format_iso(ended) or "",
+        "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
+        "outcome": told.outcome,
+        "is_minor": told.is_minor,
+        "downtime_s": length.seconds if (length := measure_downtime(told.list_summed())) else 0.0,
+        "incidents": [incident.id for incident in told.incidents],
+        "steps": steps,
+        "deviations": [*map(describe_misstep, work.missteps)],
+        "actions": _advise_completion(store, work),
+    }
+    if unobserved:
+        entry["unobserved"] = [[format_iso(since) or "", format_iso(until) or ""] for since, until in unobserved]
+    return entry
+
+
+def _group_steps(work: Work) -> list[list[WorkStep]]:
+    """Return the steps that an entry mentions, by their kind and in order of time."""
+    kinds = {*work.procedure.marks, *MODES, "disabled", "reboot", "stop"}
+    if work.select("stop"):  # it names the nodes
+        kinds.discard("all-stopped")
+    if work.select("reboot"):  # it includes the stop and the start
+        kinds.discard("stop")
+    groups = group_rows(work.select(*kinds), "kind").values()
+    return [[*group] for group in groups if describe_steps(group)]
+
+
+def _cite_commands(store: Store, steps: Sequence[WorkStep], may_quote: LineFilter) -> str:
+    """Return the end of a clause with the logged commands of some steps; empty if they are unknown or many."""
+    proofs = {step.command.subject: step.command.proof for step in steps if step.command}
+    if not proofs or len(proofs) > MAX_COMMANDS or max(map(len, proofs)) > MAX_COMMAND_CHARACTERS:
+        return ""
+    lines = (line for own in store.evidences([*proofs.values()], most=1) for line in own)
+    if not all(may_quote(build_evidence_row(line)) for line in lines):
+        return ""
+    return f" after {listing(f'"{command}"' for command in proofs)}"
+
+
+def _describe_ends(work: Work, groups: Sequence[Sequence[WorkStep]]) -> Iterator[str]:
+    """Yield which steps were taken back.  A maintenance has its duration instead, and a misstep says what remains."""
+    for group in reversed(groups):
+        ended = [step for step in group if _was_taken_back(work, step)]
+        if ended and group[0].kind not in MAINTENANCES and (clause := describe_steps(ended, "ended")):
+            yield clause
+    if work.procedure.is_routine and "stop" in work.procedure.lasting:
+        yield "the logs do not show a later start"
+
+
+def _was_taken_back(work: Work, step: WorkStep) -> bool:
+    """Return whether a step was undone.  A setting also ends when its resource or node is deleted."""
+    removals = {removal.proof for removal in work.select("deleted", "node-removed")}
+    return step.end_proof is not None and step.end_proof not in removals
+
+
+def _write_sentences(period: str, clauses: Sequence[str]) -> str:
+    first, *others = clauses or ["the cluster was changed"]
+    return " ".join((f"{period}, {first}.", *(f"{capitalize_clause(clause)}." for clause in others)))
+
+
+def _describe_period(work: Work, ended: float) -> str:
+    """Return when the work was done.  A standby or maintenance mode that is still in force has no end time."""
+    first, last = clock(work.began), clock(ended)
+    if first == last:
+        return f"At {first}"
+    if any(mark.kind in MODES and mark.until == inf for mark in work.marks):
+        return f"Starting at {first}"
+    return f"Between {first} and {last}"
+
+
+def _list_unobserved(store: Store, work: Work) -> list[Span]:
+    """Return the periods of a piece of work in which no node with logs was a member."""
+    overlaps = ((since, until) for since, until in list_unobserved_periods(store) if since < work.ended)
+    return [(since, until) for since, until in overlaps if until > work.began + STEP_REACTION_S]
+
+
+def _describe_unobserved(period: Span) -> str:
+    since, until = period
+    return f"The logs do not show whether the services ran from {clock(since)} to {clock(until)}."
+
+
+def _describe_halts(work: Work) -> Iterator[str]:
+    for step in work.select("reboot"):
+        if step.off_since is not None:
+            yield f"{step.node} was off from {clock(step.off_since)} to {clock(step.ts)}."
+
+
+def _describe_no_outage(store: Store, work: Work) -> str:
+    """Return the cost of work that interrupted no logged service.  If the only node stops, nothing can run."""
+    if work.select("stop") and len(store.table("node")) == 1 and not list_members_without_logs(store):
+        return "The logs show no other node that could have run the cluster in that period."
+    return "The logs show no outage."
+
+
+def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
+    """Yield what was down, and for how long the cluster did not manage the services."""
+    merged = merge_outages(told.outages)
+    if lasting := [row for row in merged if row.ended is None]:
+        names = list_first(sorted({row.resource for row in lasting}, key=natural), MAX_SERVICES)
+        yield f"Pacemaker stopped {names} at {clock(lasting[0].began)}."
+    left = {row.resource for row in lasting}
+    services = [*group_rows((row for row in merged if row.resource not in left), "resource").values()]
+    has_moved = any(misstep.kind == "restored-value" for misstep in told.work.missteps)  # so clients may still miss it
+    lead = "As the cluster saw it, service" if has_moved else "Service"
+    yield from (f"{lead} {_describe_downtime(rows)}." for rows in services[:MAX_SERVICES])
+    if more := len(services[MAX_SERVICES:]):
+        yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
+    if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
+        yield from _describe_maintenance(holds)
+        if any(row.earliest is None and row.ended for row in merged):
+            yield "Any downtime in that period is not counted."
+    elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
+        yield _describe_no_outage(store, told.work)
+
+
+def _describe_maintenance(holds: Sequence[WorkStep]) -> Iterator[str]:
+    what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
+    until = max(hold.until or inf for hold in holds)
+    if until < inf:
+        yield f"The cluster did not manage {what} for {spell_duration(until - holds[0].ts)}."
+
+
+def _is_beside_outage(store: Store, work: Work) -> bool:
+    """Return whether any service was down during a piece of work or right after it, for whatever reason."""
+    down = list_down_meanwhile(list_interrupted(store), work.began, work.ended + STEP_REACTION_S)
+    return bool(down or work.select("all-stopped"))
+
+
+def _describe_downtime(rows: Sequence[Outage]) -> str:
+    name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
+    total = spell_total(rows) or "an unknown time"
+    if rows[1:]:
+        return f"{name} was {state} {times(len(rows))}, for {total} in total"
+    return f"{name} was {state} for {total}"
+
+
+def _write_steps(store: Store, work: Work, may_quote: LineFilter) -> list[Entry]:
+    """Return the record of the work: each step and its end, with the command where a log has it."""
+    rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
+    commands = set()
+    for step in work.steps:
+        if typed := step.command:
+            text = f"on {typed.node}, {typed.text}" if typed.node else typed.text
+            rows.setdefault((text, int(typed.ts)), (typed.ts, typed.proof))
+            commands.add(text)
+        rows.setdefault((describe_step(step), int(step.ts)), (step.ts, step.proof))
+        if step.end_proof is not None and _was_taken_back(work, step):
+            rows.setdefault((describe_step(step, "ended"), int(step.last_seen)), (step.last_seen, step.end_proof))
+    ordered = sorted(rows.items(), key=lambda row: row[1][0])
+    proofs = store.evidences([proof for _, (_, proof) in ordered], most=1)
+    entries = []
+    for ((text, _), (at, _)), proof in zip(ordered, proofs, strict=True):
+        lines = [*filter(may_quote, map(build_evidence_row, proof))]
+        is_withheld = text in commands and len(lines) < len(proof)
+        words = LEFT_OUT if is_withheld else text
+        entries.append(make_entry(f"{clock(at)}: {words}", lines, at=format_iso(at), basis="logged"))
+    return entries
+
+
+def _advise_completion(store: Store, work: Work) -> list[str]:
+    actions: list[Action] = []
+    for misstep in (misstep for misstep in work.missteps if misstep.is_open):
+        node = next((row.name for row in store.table("node") if row.name == misstep.values.get("node")), None)
+        place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))
+        steps = (render_step(store, place, own.step, own.values) for own in list_misstep_remedies(store, misstep))
+        actions += (Action(step, (node,)) for step in steps if step)
+    return [action.step.text for action in plan_actions(actions, read_final_state(store)).actions] if actions else []

@@ -1,11 +1,12 @@
-"""The parts of the report that tell what the cluster was and did: states, invariants, fencing, operations."""
+"""The keys that say what the cluster was and did: states, status output, invariants, fencing and operations."""
 
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.common.times import unknown_last
-from pcmklog.database.rows import sort_rows
+from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
+from pcmklog.state.hana.barriers import list_ready_secondaries
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import explain_failed_operations
 from pcmklog.state.questions.lost import list_evidence, list_node_cases
@@ -15,6 +16,11 @@ from pcmklog.words import format_iso
 Prove = Callable[[Iterable[int | Line | None], int], list[Section]]
 MOST_STATES = 2000  # spells; the report says how many more there were
 MOST_PROOFS = 6  # lines of one request, move or answer
+
+MOST_FACTS = 400  # of one snapshot
+SNAPSHOTS = """
+select s.*, f.path, f.first_line from snapshot s join source f on f.id = s.source order by s.ts nulls last, s.id
+"""
 
 
 def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:
@@ -175,3 +181,51 @@ def _case(case: Case, prove: Prove) -> Section:
             for answer in case.answers
         ],
     }
+
+
+def list_snapshots(store: Store) -> list[Section]:
+    """Return an entry for each run of a status command, in chronological order on the cluster's clock."""
+    if not store.has("snapshot"):
+        return []
+    fact_rows = store.rows("select * from snapshot_fact order by snapshot, line, name, node")
+    facts: dict[int, list[Row]] = group_rows(fact_rows, "snapshot")
+    return [_snapshot(row, facts.get(row.id, [])) for row in store.rows(SNAPSHOTS)]
+
+
+def _snapshot(row: Row, facts: list[Row]) -> Section:
+    quorum = next((fact.state for fact in facts if fact.subject == "quorum"), None)
+    return {
+        "tool": row.tool,
+        "node": row.node,
+        "at": format_iso(row.ts),
+        "cluster": row.cluster,
+        "dc": row.dc,
+        "version": row.version,
+        "stack": row.stack,
+        "quorum": quorum,
+        "file": row.path,
+        "line": row.line + row.first_line - 1,
+        "facts": [
+            {
+                "subject": fact.subject,
+                "name": fact.name,
+                "state": fact.state,
+                "said": fact.said,
+                "node": fact.node,
+                "action": fact.action or None,
+                "reason": fact.reason or None,
+                "at": format_iso(fact.ts),
+                "line": fact.line + row.first_line - 1,
+            }
+            for fact in facts[:MOST_FACTS]
+        ],
+        "facts_left_out": max(0, len(facts) - MOST_FACTS),
+    }
+
+
+def list_hana_secondaries(store: Store) -> list[Section]:
+    """Return an entry for each system that has a ready secondary."""
+    return [
+        {"sid": sid.upper() or None, "site": site.name or None, "nodes": site.hosts, "tool": tool}
+        for sid, _, site, tool, _ in list_ready_secondaries(store)
+    ]

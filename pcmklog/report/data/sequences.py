@@ -1,7 +1,8 @@
-"""The keys `sequences` and `missing_sequences`: the startups and shutdowns with their steps, deviations and faults."""
+"""The keys `sequences`, `missing_sequences` and `processes`: the startups and shutdowns, and the daemons' runs."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.sequences.faults import SequenceFault, list_missing_sequences
 from pcmklog.model import Finding, Line, Section
@@ -9,11 +10,16 @@ from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.sequences.types import StepFault
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
+from pcmklog.state.sequences.processes import NumberedRun, number_runs
 from pcmklog.state.sequences.record import Step, list_sequences
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 DIGITS = "select id, greatest(digits, 0) as digits from event where id in (select unnest(?::bigint[]))"
+
+MAX_PROCESSES = (
+    600  # runs in a report; the last run of each daemon is preferred, and then the runs that did not end well
+)
 
 
 def build_sequence_rows(
@@ -129,4 +135,44 @@ def build_fault_row(fault: SequenceFault, line: Section | None) -> StepFault:
         "finding": fault.finding.id,
         "code": fault.finding.code,
         "evidence": dict(line) if line and not fault.is_repeated else None,
+    }
+
+
+def list_processes(store: Store, ids: Collection[int] | None = None) -> list[Section]:
+    """Return the report key `processes`: the runs of daemons, or those with these `ids`, and their parents."""
+    if ids is None:
+        chosen = sorted(number_runs(store), key=lambda row: (row.number < row.total, row.run.how == "stopped"))[
+            :MAX_PROCESSES
+        ]
+    else:
+        chosen = [row for row in number_runs(store) if row.run.id in ids]
+    kept = {number for row in chosen for number in (row.run.id, row.run.forked_by)}
+    rows = [row for row in number_runs(store) if row.run.id in kept]
+    proofs = [coalesce(row.run.ended_event, row.run.began_event, row.run.last_event) for row in rows]
+    places = store.places(proofs)
+    return [_process(row, *places.get(proof, (None, None))) for row, proof in zip(rows, proofs, strict=True)]
+
+
+def _process(numbered: NumberedRun, file: str | None, line: int | None) -> Section:
+    row = numbered.run
+    return {
+        "id": row.id,
+        "parent": row.forked_by,
+        "node": row.node,
+        "daemon": row.daemon,
+        "role": row.role,
+        "pid": row.pid,
+        "run": numbered.number,
+        "runs": numbered.total,
+        "adopted": bool(row.adopted),
+        "began": format_iso(row.began),
+        "ready": format_iso(row.ready),
+        "stopping": format_iso(row.stopping),
+        "ended": format_iso(row.ended),
+        "how": row.how,
+        "status": row.status,
+        "signal": row.signal,
+        "version": row.version,
+        "file": file,
+        "line": line,
     }

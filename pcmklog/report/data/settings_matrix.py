@@ -1,12 +1,15 @@
-"""The configuration of all nodes side by side: what one has and another has not, or has otherwise."""
+"""The keys on the configuration: the `settings` of all nodes side by side, and the failed `checks`."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from copy import deepcopy
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Section
 from pcmklog.parsers.config.packages import read_differences
 from pcmklog.parsers.secret_names import is_secret_setting
 from pcmklog.state.config.config_files import read_files
 from pcmklog.store import Query, Row, Store
+from pcmklog.words import listing
 
 ANALYSIS, CIB = "analysis.txt", "cib.xml"
 MAX_DIFF_LINES = 5000  # the diffs come first, then the errors of the logs
@@ -27,6 +30,8 @@ order by list_position(['packages', 'corosync.conf', 'cluster.conf', 'pacemaker.
   source, line
 """,
 )
+
+MAX_TRAPS = 20  # of one check
 
 
 def list_settings(store: Store) -> list[Section]:
@@ -69,3 +74,29 @@ def _list_reported_versions(store: Store) -> Iterator[tuple[str, dict[str, str]]
         if source.node is None and source.path.rpartition("/")[2] == ANALYSIS:
             reported = read_differences(store.raw_lines(source.id, 1, min(source.lines, MAX_DIFF_LINES)))
             yield from ((package, own) for package, own in reported.items() if len({*own.values()}) > 1)
+
+
+def summarize_checks(stores: Iterable[Store]) -> Section:
+    """Return the failed checks of all clusters; what is a finding already is left out."""
+    checks = [check for store in stores for check in _list_failed_checks(store)]
+    return {
+        "summary": listing(label for label, _ in checks),
+        "failed": [deepcopy(trap) for _, traps in checks for trap in traps],
+    }
+
+
+@once_per_bundle
+def _list_failed_checks(store: Store) -> list[tuple[str, list[Section]]]:
+    """Return the label and the traps of each check that fails."""
+    if not store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf", "setting:cluster.conf"):
+        return []
+    from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
+    from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
+    from pcmklog.state.placement.reasons import drop_made_up  # noqa: PLC0415
+
+    failed: list[tuple[str, list[Section]]] = []
+    for result in (result for result in run_checks(Setup(store)) if result.traps):
+        traps = result.traps[:MAX_TRAPS]
+        rows = [{"name": result.name, "text": trap.text, "ids": drop_made_up(trap.ids)} for trap in traps]
+        failed.append((result.entry["label"], rows))
+    return failed

@@ -15,7 +15,7 @@ from pcmklog.report.chart.marks import number_events
 from pcmklog.report.editing.units import JOINT, Figure
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.notes.rejection import reject_cause
+from pcmklog.report.notes.apply import reject_cause
 from pcmklog.report.notes.timeline_edits import locate_event
 from pcmklog.report.parts.account import Account, list_accounts
 

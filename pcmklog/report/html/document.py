@@ -44,7 +44,7 @@ def format_blocks(blocks: Iterable[Block], level: int = 4) -> Markup:
     return _join(_format_block(block, level) for block in blocks)
 
 
-def _format_block(block: Block, level: int) -> Markup:  # noqa: PLR0911 - one for each block
+def _format_block(block: Block, level: int) -> Markup:
     match block:
         case Paragraph():
             return _make_element("p", format_text(block.text), block.tone)

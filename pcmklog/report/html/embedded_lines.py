@@ -3,16 +3,16 @@
 import base64
 import json
 import zlib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import accumulate
 from typing import Any, NamedTuple
 
 import numpy as np
 
 from pcmklog.report import facts, wording
-from pcmklog.report.data.lines.messages import group_like_messages
+from pcmklog.report.data.lines.messages import count_header_words, group_like_messages
 from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
-from pcmklog.report.html.added_rows import AddedRow, list_added_rows
 from pcmklog.words import listing
 
 MAX_CHARACTERS = 2000  # of a line
@@ -29,6 +29,9 @@ NO_LINES: Row = {
 NAMED_RANGES = 4
 SAMPLED_RUN, SAMPLED_SHARE = 700, 10  # lines in a row; of how many such runs one is in a sample
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
+
+RECOGNISED = 1  # the meaning of a line of which no more is known
+ONLY_MESSAGE = -1  # in place of the words of a header
 
 
 class Scope(NamedTuple):
@@ -115,7 +118,7 @@ def _find_scope(report: Report, raw: Row, order: np.ndarray) -> Scope:
 
 def _build_table(report: Report, raw: Row, order: np.ndarray, scope: Scope) -> Row:
     columns = _select_rows(raw, order)
-    added = list_added_rows(report, with_events=not scope.is_complete)
+    added = _list_added_rows(report, with_events=not scope.is_complete)
     shared = {file for file, _ in added}
     for row in order[np.array([file in shared for file in raw["files"]], bool)[raw["file"][order]]].tolist():
         added.pop((raw["files"][raw["file"].item(row)], raw["line"].item(row)), None)
@@ -207,3 +210,52 @@ def _compress(table: Row) -> str:
     steps = {name: np.diff(table[name], prepend=0).tolist() for name in ("at", "line")}
     text = json.dumps({**table, **steps}, separators=(",", ":"), check_circular=False)
     return base64.b64encode(zlib.compress(text.encode(), LEVEL)).decode()
+
+
+class AddedRow(NamedTuple):
+    """A line with the columns of the raw lines; `at` is 0 without a time, and `same_as` the file of its original."""
+
+    file: str
+    line: int
+    text: str
+    node: str = ""
+    at: int = 0
+    daemon: str = ""
+    level: str = ""
+    header: int = 0
+    meaning: int = 0
+    same_as: str | None = None
+    times: int = 1
+    coarse: int = 0
+
+
+def _list_added_rows(report: Report, *, with_events: bool) -> dict[tuple[str, int], AddedRow]:
+    """Return the rows by their files and line numbers."""
+    rows = {(row.file, row.line): row for row in _list_event_rows(report)} if with_events else {}
+    for document in facts.get_rows(report, "documents"):
+        name, node, same_as = document["name"], document["node"] or "", document.get("same_as")
+        for number, text in zip(document["numbers"], document["lines"], strict=True):
+            if event := rows.get((name, number)):
+                rows[name, number] = event._replace(text=text, header=count_header_words(text, event.text))
+            else:
+                rows[name, number] = AddedRow(name, number, text, node, same_as=same_as)
+    return rows
+
+
+def _list_event_rows(report: Report) -> Iterator[AddedRow]:
+    """Yield the recognised messages of the whole time; repetitions within half a minute are one."""
+    events = facts.get_section(report, "events")
+    if not events.get("rows"):
+        return
+    numbers = {name: [*map(int, text.split())] for name, text in events["columns"].items()}
+    for row, at in enumerate(accumulate(numbers["at"])):
+        named = {name: events[f"{name}s"][numbers[name][row]] for name in ("file", "text", "node", "daemon", "level")}
+        yield AddedRow(
+            line=numbers["line"][row],
+            at=events["first"] + at,
+            header=ONLY_MESSAGE,
+            meaning=RECOGNISED,
+            times=events["times"].get(str(row), 1),
+            coarse=numbers["coarse"][row],
+            **named,
+        )

@@ -1,9 +1,12 @@
 """What the page's editor starts from: the customer's post-mortem, the notes, and the edits that reject each cause."""
 
 import json
+from typing import TypedDict
 
 from markupsafe import Markup
 
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.parsers.secret_names import NAMES, WORDS
 from pcmklog.report import facts
 from pcmklog.report.data.types import Report
 from pcmklog.report.editing.edits import get_edits, list_changes
@@ -12,11 +15,18 @@ from pcmklog.report.facts import Row
 from pcmklog.report.html.customer import CopyWriter
 from pcmklog.report.html.customer_chart import CAUSE, format_editable_chart
 from pcmklog.report.html.packed_accounts import AccountPacker
-from pcmklog.report.html.secret_signs import list_secret_signs
+from pcmklog.report.notes.apply import reject_cause
 from pcmklog.report.notes.note_types import PartEdit
-from pcmklog.report.notes.rejection import reject_cause
+from pcmklog.report.privacy.secrets.commands import PROGRAMS
+from pcmklog.report.privacy.secrets.patterns import HIDDEN
 
 MAX_REJECTION_WORK = 600  # rejections times incidents, because the whole post-mortem is built for each rejection
+
+FLAGS = compile_lazily(r"^\(\?[im]+\)")
+CASE_SENSITIVE = "(?-i:"
+POSSESSIVE = compile_lazily(r"(\\.|\[(?:\\.|[^\]\\])*\])|([*+?}])\+")
+"""A possessive quantifier; escapes and character classes are matched too, so that they stay as they are."""
+PYTHON_GROUP = compile_lazily(r"\(\?(?:P<\w+>|>|-i:)")
 
 
 def build_notes_form(report: Report) -> Row:
@@ -26,7 +36,7 @@ def build_notes_form(report: Report) -> Row:
         "edits": get_edits(report),
         "isByModel": bool(facts.get_section(report, "case_notes").get("by_model")),
         "shortPaths": {row["path"]: row["short"] for row in report["postmortem"].get("short_paths", ())},
-        "secretSigns": list_secret_signs(),
+        "secretSigns": _list_secret_signs(),
     }
 
 
@@ -51,3 +61,39 @@ def _list_rejection(report: Report, root: Unit, section: Unit) -> list[PartEdit]
     edits = [*list_changes(root, build_units(reject_cause(report, section.incident)))]
     charts = (unit.key for unit in section.children if isinstance(unit.part, Figure))
     return [*edits, *(PartEdit(action="remove", key=key + CAUSE, texts=[]) for key in charts)]
+
+
+# Give the page the names and commands that announce a password, so that it can check a draft of notes.
+#
+# The page cannot mask a draft as pcmklog would, because it must not contain the secrets of the bundle.
+
+
+class CommandSign(TypedDict):
+    """Patterns in JavaScript's syntax for a command, and for what precedes the password in that command."""
+
+    program: str
+    before: str
+    flags: str
+
+
+class SecretSigns(TypedDict):
+    """What assets/export-check.js looks for, and the text that replaces a masked value."""
+
+    names: str
+    commands: list[CommandSign]
+    mask: str
+
+
+def _list_secret_signs() -> SecretSigns:
+    """Return the patterns by which pcmklog itself finds passwords, as far as a browser can use them."""
+    commands: list[CommandSign] = []
+    for program, place in PROGRAMS:
+        if program:
+            flags = "" if CASE_SENSITIVE in place.head else "i"
+            commands.append({"program": _translate(program), "before": _translate(place.head), "flags": flags})
+    return {"names": _translate(f"{NAMES}|{WORDS}"), "commands": commands, "mask": HIDDEN}
+
+
+def _translate(pattern: str) -> str:
+    """Turn the groups and quantifiers that JavaScript lacks into plain ones, which match at least as much."""
+    return PYTHON_GROUP.sub("(?:", POSSESSIVE.sub(r"\1\2", FLAGS.sub("", pattern)))

@@ -13,8 +13,8 @@ from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.model import GRAVE, Finding, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.data.postmortem.types import OutcomeKind
+from pcmklog.report.log_excerpt.key_line import is_of_cluster_or_service
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
-from pcmklog.report.log_excerpt.ties import is_of_cluster_or_service
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.known.errors import find_level
 from pcmklog.rules.known.speakers import PROMPT

@@ -11,13 +11,12 @@ from pcmklog.report.data.collecting import request_all_logs
 from pcmklog.report.data.lines.applications import LineFilter
 from pcmklog.report.data.postmortem.types import CollectionRequest, LineAccount, Paste, PasteLine, PasteOutcome
 from pcmklog.report.log_excerpt.folding import STATUS_XML, fold_repeats, select_shown
-from pcmklog.report.log_excerpt.key_line import choose_gravest
+from pcmklog.report.log_excerpt.key_line import choose_gravest, set_apart
 from pcmklog.report.log_excerpt.lines import ExcerptAnalysis
 from pcmklog.report.log_excerpt.meanings import describe_meaning, describe_status_xml
 from pcmklog.report.log_excerpt.outcome import Outcome, judge_excerpt
 from pcmklog.report.log_excerpt.paste_facts import name_operation, summarize_events, summarize_status
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns, read_excerpt_lines, sort_by_time
-from pcmklog.report.log_excerpt.ties import set_apart
 from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.rules.known.matching import Proof
 from pcmklog.state.questions.answers import REQUEST_AFTER_S

@@ -26,11 +26,13 @@ from pcmklog.report.narrative.claims import (
 from pcmklog.report.narrative.clauses.causes import name_cause
 from pcmklog.report.narrative.clauses.conclusions import describe_mechanism
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.course import describe_failback, describe_failed_retry, describe_return
 from pcmklog.report.narrative.failures import (
     DatedSentence,
     date_failure,
+    describe_failback,
+    describe_failed_retry,
     describe_reaction,
+    describe_return,
     describe_trigger,
     list_failure_sentences,
     list_main_failures,

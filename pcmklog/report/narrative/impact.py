@@ -16,8 +16,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.impact.leftovers import lacks_services
 from pcmklog.report.narrative import findings, unnoticed_errors
 from pcmklog.report.narrative.clauses.claims import describe_claim, describe_idle_services
-from pcmklog.report.narrative.clauses.outages import group_alike
-from pcmklog.report.narrative.clauses.waits import describe_main_wait
+from pcmklog.report.narrative.clauses.outages import describe_main_wait, group_alike
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.interruptions import describe_fencings
 from pcmklog.report.narrative.laws import Assertion, NodeCameBack, OutageHasRows, ServiceCameBack, Statement, settle

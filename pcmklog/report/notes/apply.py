@@ -8,8 +8,10 @@ model_notes.py    what differs for a language model
 """
 
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from typing import Any
 
+from pcmklog.report import facts
 from pcmklog.report.blocks.code_blocks import extract_opening
 from pcmklog.report.data.postmortem.scope import describe_open_errors
 from pcmklog.report.data.postmortem.types import Incident, Postmortem, list_entries
@@ -141,3 +143,23 @@ def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: st
         if name in row["ids"]:
             about = f", on incident {name}" if row["ids"][1:] else ""
             row["cause"], row["brief_cause"] = f"From {source}{about}: {brief}", brief
+
+
+def reject_cause(report: Report, incident: str) -> Report:
+    """Return a copy of a report, as if its notes also had the field `Rejected` for an incident."""
+    conclusion: Conclusion = {
+        "heading": incident, "incident": incident, "summary": "", "cause": "", "is_established": False, "rejected": "",
+        "evidence": [], "timeline": [], "now": [], "fix": [], "prevention": [], "actions": [], "remarks": [],
+    }  # fmt: skip
+    written: Sequence[Conclusion] = facts.get_section(report, "case_notes").get("conclusions", ())
+    conclusion = next((own for own in written if own["incident"] == incident), conclusion)
+    before = report["postmortem"]
+    # Only this incident and its repeats change, and a copy of all incidents would take long.
+    changed = {incident, *(name for row in before["overview"] if incident in row["ids"] for name in row["ids"])}
+    shared = {id(own): own for own in before["incidents"] if own["id"] not in changed and "noted" not in before}
+    rejected = report.copy()
+    rejected["postmortem"] = deepcopy(before, shared)
+    conclusions = [conclusion | {"rejected": "The cause is wrong."}]
+    lead_with_notes(rejected, {"author": "", "conclusions": conclusions, "warnings": []})
+    rejected["postmortem"]["statements"] = before.get("statements", [])  # the other notes still apply
+    return rejected

@@ -5,7 +5,7 @@ from copy import deepcopy
 from typing import Final
 
 from pcmklog.report.blocks.code_blocks import join_texts
-from pcmklog.report.chart.inferences import drop_inferences
+from pcmklog.report.chart.types import Chart, Lane, Row
 from pcmklog.report.data.postmortem.types import NOTES, Entry, Incident, NotedParts, make_entry
 from pcmklog.report.narrative.types import NOT_ESTABLISHED
 from pcmklog.report.notes import note_parts
@@ -106,3 +106,15 @@ def _clear_diagnosis(incident: Incident) -> None:
     incident.pop("changes_since", None)
     if chart := incident.get("chart"):
         incident["chart"] = drop_inferences(chart)
+
+
+def drop_inferences(chart: Chart) -> Chart:
+    """Return a chart for an author's cause: without arrows, the good run and the suspected units."""
+    lanes: list[Lane] = [
+        {**lane, "rows": _drop_units(lane["rows"])} for lane in chart["lanes"] if lane["kind"] != "comparison"
+    ]
+    return {**chart, "lanes": lanes, "arrows": []}
+
+
+def _drop_units(rows: list[Row]) -> list[Row]:
+    return [row for row in rows if row["kind"] != "unit"]

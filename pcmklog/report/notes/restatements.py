@@ -1,17 +1,18 @@
-"""Decide whether a text or a bar of the chart restates an entry of the timeline.
+"""Find the texts and the bars of a chart that restate an edited entry of the timeline, and withdraw them.
 
 The customer must not read elsewhere what an author has hidden or reworded in the timeline.  Where the test is in
 doubt, it says yes, because a missing passage does less harm than a published one.
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import Text, spell_plainly
 from pcmklog.report.blocks.quotations import format_message, strip_message_prefix
 from pcmklog.report.chart.types import list_rows
-from pcmklog.report.data.postmortem.types import Incident
+from pcmklog.report.data.postmortem.types import Incident, Postmortem
 from pcmklog.report.narrative.types import EventLine, Prose, Span
 from pcmklog.report.notes.timeline_edits import list_own_events
 
@@ -89,3 +90,36 @@ def _spell_span(span: Span) -> str:
 
 def _split_words(text: str) -> list[str]:
     return re.findall(r"\w+", text.lower())
+
+
+# Keep the sentences that restate a hidden or reworded entry of the timeline out of the customer's copy.
+#
+# The downtime, the final state, the steps and the author's own texts always stay.
+
+
+def trace_edited_entries(postmortem: Postmortem) -> list[EntryTraces]:
+    """Return the entries that an author has hidden or reworded in any timeline of a report."""
+    events = [event for incident in postmortem["incidents"] for event in list_own_events(incident)]
+    events += postmortem.get("automatic", {}).get("other_events", ())
+    return [trace_entry(event) for event in events if is_edited(event)]
+
+
+def restates_any(text: Text, entries: Sequence[EntryTraces]) -> bool:
+    """Return whether a text has the line, the time or the words of an entry."""
+    words, places = spell_plainly(text), _list_places(text)
+    return any(entry.place in places or entry.clock in words or entry.has_phrase_in(words) for entry in entries)
+
+
+def restates_elsewhere(text: Text, entries: Sequence[EntryTraces]) -> bool:
+    """Return the same for a text about another incident, where a time or some words alone may mean another event."""
+    words, places = spell_plainly(text), _list_places(text)
+    return any(entry.place in places or (entry.clock in words and entry.has_phrase_in(words)) for entry in entries)
+
+
+def omit_restatements(texts: Iterable[Text], entries: Sequence[EntryTraces]) -> list[Text]:
+    """Return the texts that restate none of some entries."""
+    return [text for text in texts if not restates_any(text, entries)]
+
+
+def _list_places(text: Text) -> set[str]:
+    return {facts.format_location(piece.line) for piece in text if piece.line}

@@ -20,20 +20,13 @@ from pcmklog.report.blocks.model import (
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.data.postmortem.types import (
-    NOTES,
-    Entry,
-    Incident,
-    NotedParts,
-    is_concluded,
-)
+from pcmklog.report.data.postmortem.types import NOTES, Entry, Incident, NotedParts, is_concluded
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.prose import unmarked
 from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Narrative, Outcome, Prose
-from pcmklog.report.notes.restatements import EntryTraces, is_edited, trace_entry
+from pcmklog.report.notes.restatements import EntryTraces, is_edited, restates_any, restates_elsewhere, trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event, select_added_events
-from pcmklog.report.notes.withdrawal import restates_any, restates_elsewhere
-from pcmklog.report.parts.timeline_rows import KeyedEvent, select_shown_rows
+from pcmklog.report.parts.events import KeyedEvent, select_shown_rows
 
 SMALL_OUTAGE_S = 60.0  # up to which an outage is small in comparison with the other incidents
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table

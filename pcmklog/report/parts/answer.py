@@ -20,7 +20,7 @@ from pcmklog.report.data.postmortem.types import NotedParts
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.types import NOT_FOUND, STATE_HEADING, OutageLine
 from pcmklog.report.notes import authored
-from pcmklog.report.notes.withdrawal import omit_restatements, restates_any, restates_elsewhere
+from pcmklog.report.notes.restatements import omit_restatements, restates_any, restates_elsewhere
 from pcmklog.report.parts.account import Account
 from pcmklog.report.parts.comparisons import write_comparisons
 from pcmklog.words import join_first

@@ -29,7 +29,7 @@ from pcmklog.report.data.postmortem.types import (
 )
 from pcmklog.report.narrative import headings
 from pcmklog.report.notes import authored
-from pcmklog.report.notes.withdrawal import omit_restatements
+from pcmklog.report.notes.restatements import omit_restatements
 from pcmklog.state.procedures.model import load_procedures
 
 MAX_WORK, MAX_WORK_STEPS = 8, 30

@@ -3,15 +3,7 @@
 from collections.abc import Iterator
 
 from pcmklog.report import facts
-from pcmklog.report.blocks.model import (
-    Block,
-    Text,
-    join_texts,
-    list_texts,
-    make_paragraphs,
-    make_part,
-    plain,
-)
+from pcmklog.report.blocks.model import Block, Text, join_texts, list_texts, make_paragraphs, make_part, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.postmortem.build import choose_review_title
 from pcmklog.report.data.postmortem.types import has_disputing_part
@@ -19,7 +11,7 @@ from pcmklog.report.log_excerpt.excerpt import describe_events
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.types import ALL_CLEAR
 from pcmklog.report.notes import authored
-from pcmklog.report.notes.withdrawal import omit_restatements
+from pcmklog.report.notes.restatements import omit_restatements
 from pcmklog.report.parts import answer, background
 from pcmklog.state.resources.restarts import NO_ERROR
 

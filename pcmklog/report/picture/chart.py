@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby
 from math import cos, pi, sin
+from typing import NamedTuple
 
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Piece, Text, plain, spell_plainly
@@ -30,7 +31,6 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.facts import list_internal_errors
 from pcmklog.report.parts.account import Account, list_accounts
 from pcmklog.report.parts.customer_steps import adapt_report
-from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
 from pcmklog.report.picture.palette import COLOURS, mix
 from pcmklog.report.picture.shapes import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun
 
@@ -121,7 +121,7 @@ class _Painter:
         x = float(WIDTH)
         for entry in reversed([entry for entry in self._plan.legend if entry.kind != "outside"]):
             x -= measure_text(plain(entry.text), SMALL) + 42
-            sample = choose_bar_style(entry.kind, 0, is_fault=entry.kind == "fault")
+            sample = _choose_bar_style(entry.kind, 0, is_fault=entry.kind == "fault")
             width = MIN_BAR_WIDTH if entry.kind == "event" else 18
             self._front.append(sample.draw(x + 18 - width, y, width, 11))
             self._front.append(_write(x + 24, y, plain(entry.text), SMALL, COLOURS["ink-3"]))
@@ -174,7 +174,7 @@ class _Painter:
         if row.is_head and lane.kind == "service":
             yield Circle(22, y, 5, COLOURS["surface"], COLOURS["ink"], 2.5)
         elif row.is_head:
-            yield Box(17, y - 5, 10, 10, get_node_colour(lane.colour), radius=3)
+            yield Box(17, y - 5, 10, 10, _get_node_colour(lane.colour), radius=3)
         title, remark = fit_name(row, self._left, self._plan.names)
         font, x = get_name_font(row), measure_indent(row)
         colour = "fault-ink" if row.is_fault else "ink" if font.is_bold else "ink-2"
@@ -186,7 +186,7 @@ class _Painter:
     def _draw_bar(self, bar: PlacedBar, row: PlacedRow, y: float) -> Box:
         left = self._place(bar.left)
         height = 14 if bar.kind == "event" else 24 if row.kind == "service" else 20 if row.is_head else 18
-        style = choose_bar_style(bar.kind, bar.colour, is_fault=bar.is_fault)
+        style = _choose_bar_style(bar.kind, bar.colour, is_fault=bar.is_fault)
         box = style.draw(left, y, max(self._place(bar.right) - left, MIN_BAR_WIDTH), height)
         return box._replace(told=describe_bar(bar, row, self._plan.scale))
 
@@ -209,7 +209,7 @@ class _Painter:
             outline = COLOURS["fault"] if label.is_fault else ""
             yield Box(left, y - 10, right - left, 20, ground, radius=10, outline=outline)
         x = self._place(label.x) + label.offset
-        text = _write(x, y, label.text, label.font, choose_label_colour(label), label.alignment)
+        text = _write(x, y, label.text, label.font, _choose_label_colour(label), label.alignment)
         yield text._replace(backdrop=ground) if label.has_backdrop else text
 
     def _paint_events(self) -> None:
@@ -237,3 +237,56 @@ def _round_corner(x: float, y: float, start: float, rise: float) -> Iterator[tup
     for angle in (step * pi / 10 for step in range(6)):
         yield x + side * radius * (1 - sin(angle)), y + turn * radius * (1 - cos(angle))
     yield x, y + rise
+
+
+class BarStyle(NamedTuple):
+    """The look of one kind of bar."""
+
+    fill: str
+    outline: str = ""
+    is_dashed: bool = False
+    is_hatched: bool = False
+    is_line: bool = False
+
+    def draw(self, left: float, middle: float, width: float, height: float) -> Box:
+        """Return a bar in this style."""
+        if self.is_line:
+            return Box(left, middle - 1, width, 2, self.fill)
+        box = Box(left, middle - height / 2, width, height, self.fill, outline=self.outline, dash=self.is_dashed)
+        return box._replace(is_hatched=True) if self.is_hatched else box._replace(radius=4)
+
+
+def _name_colours(colour: int, *, is_fault: bool = False) -> tuple[str, str]:
+    """Return the names of a node's strong and pale colours."""
+    if is_fault:
+        return "fault", "fault-soft"
+    return (f"node-{colour}", f"fill-{colour}") if colour else ("ink-3", "line")
+
+
+def _get_node_colour(colour: int) -> str:
+    """Return the strong colour with a number, or grey for 0."""
+    return COLOURS[_name_colours(colour)[0]]
+
+
+def _choose_bar_style(kind: str, colour: int, *, is_fault: bool) -> BarStyle:
+    """Return the style of a kind of bar in a node's colour."""
+    strong, pale = _name_colours(colour, is_fault=is_fault)
+    outline = mix(strong, 0.78, "surface")
+    styles = {
+        "running": BarStyle(outline, is_line=True),
+        "state": BarStyle(mix(strong, 0.14, "surface") if is_fault else mix(pale, 0.45, "surface")),
+        "operation": BarStyle(COLOURS[pale], outline),
+        "waiting": BarStyle(COLOURS["surface"], COLOURS[strong], is_dashed=True),
+        "planned": BarStyle(COLOURS["line"]),
+        "silent": BarStyle(COLOURS["surface"], COLOURS["line"], is_hatched=True),
+    }
+    return styles.get(kind, BarStyle(COLOURS[strong]))
+
+
+def _choose_label_colour(label: Label) -> str:
+    """Return the colour of a text, which depends on what is behind it."""
+    if label.is_fault:
+        return COLOURS["on-solid" if label.style == "fault" else "fault-ink"]
+    if label.style in ("state", "waiting", "operation"):
+        return mix(_name_colours(label.colour)[0], 0.45 if label.style == "operation" else 0.88, "ink")
+    return COLOURS["ink-3" if label.style in ("note", "callout") else "ink-2"]

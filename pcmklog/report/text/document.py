@@ -65,7 +65,7 @@ class _Layout:
             yield from self._write_block(block, indent)
             previous = block
 
-    def _write_block(self, block: Block, indent: int) -> Iterable[Line]:  # noqa: PLR0911 - one for each block
+    def _write_block(self, block: Block, indent: int) -> Iterable[Line]:
         indent = min(indent, self._width // 3)
         match block:
             case Paragraph():

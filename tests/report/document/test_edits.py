@@ -8,7 +8,7 @@ from pcmklog.report import render
 from pcmklog.report.editing.edits import apply_edits, list_changes, make_document
 from pcmklog.report.editing.units import Unit, build_units, read_blocks, split_blocks
 from pcmklog.report.markdown.document import render_document
-from pcmklog.report.notes.rejection import reject_cause
+from pcmklog.report.notes.apply import reject_cause
 from tests.support.editor import apply_notes
 from tests.support.logs import bundle
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample

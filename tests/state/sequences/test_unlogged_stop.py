@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.data.processes import list_processes
+from pcmklog.report.data.sequences import list_processes
 from tests.support.logs import COROSYNC_START, corosync, loaded, pacemaker_start, pacemaker_stop, text
 
 STOP = pacemaker_stop(120)

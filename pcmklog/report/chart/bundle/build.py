@@ -5,19 +5,19 @@ same code as those in the chart of an incident.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from itertools import chain, count, islice
 from math import inf, isfinite
+from typing import NamedTuple
 
 from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.bundle.events import RowAddress, choose_row, draw_ticks, is_essential
-from pcmklog.report.chart.bundle.folding import fold_entries, fold_periods
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.rows import build_host_track, build_membership_track, build_resource_tracks
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.services import ShownOutage, draw_outage, list_places
-from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Period, Track, name_all, stack_periods
+from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Period, Track, label, name_all, stack_periods
 from pcmklog.report.chart.types import Chart, Row, list_rows
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
@@ -27,7 +27,7 @@ from pcmklog.timeline.phases.fencing import select_attempts
 from pcmklog.timeline.phases.lookup import find_extent, list_nodes
 from pcmklog.timeline.phases.model import Frame
 from pcmklog.timeline.phases.outages import Subject, map_services, select_downtimes
-from pcmklog.timeline.selection import select_period
+from pcmklog.timeline.selection import FoldedEntry, select_period
 from pcmklog.words import natural
 
 ALL_TIME = Frame(-inf, inf)
@@ -36,6 +36,8 @@ MAX_ITEMS = 2000
 MAX_SERVICES = 24  # beyond this number, the services that were only started share a lane
 MAX_RESOURCE_ROWS = 200
 MARGIN, MIN_BUNDLE_MARGIN_S = 0.01, 0.5
+
+FIRST_STEP_S = 1.0
 
 
 def build_bundle_chart(
@@ -108,9 +110,9 @@ class _ClusterChart:
         eventful = {name for name in every if outages[name] or self._is_eventful(name)}
         names = [name for name in every if name in eventful or len(every) <= MAX_SERVICES]
         tracks = [Track("service", name_all([name]), self._draw_outages(outages[name]), (name,)) for name in names]
-        fold_periods(tracks, most)
+        _fold_periods(tracks, most)
         places = [Track("service", [], self._draw_places(name, outages[name])) for name in names]
-        fold_periods(places, most)
+        _fold_periods(places, most)
         for name, track, background in zip(names, tracks, places, strict=True):
             track.periods[:0] = background.periods
             track.remark = "Service" if name in self._services else "Resource"
@@ -162,8 +164,8 @@ class _ClusterChart:
             rows = (build_resource_tracks(self._store, node, [subject], self._frame) for subject in resources)
             lane.tracks[0].details = [*islice(chain.from_iterable(rows), room)]
         tracks = [track for lane in lanes.values() for track in lane.tracks]
-        fold_periods(tracks, most)
-        fold_periods([*list_tracks(detail for track in tracks for detail in track.details)], most)
+        _fold_periods(tracks, most)
+        _fold_periods([*list_tracks(detail for track in tracks for detail in track.details)], most)
         return [*lanes.values()]
 
     def _build_node_lane(self, node: str) -> LaneDraft:
@@ -196,9 +198,72 @@ class _ClusterChart:
     def _add_ticks(self, rows: Mapping[Track, Row], most: int, *, quotes_lines: bool) -> None:
         placed = [(address, entry) for address, entries in self._entries.items() for entry in entries]
         folded = [
-            *fold_entries([(address, entry) for address, entry in placed if not is_essential(entry)], most),
-            *fold_entries([(address, entry) for address, entry in placed if is_essential(entry)], most),
+            *_fold_entries([(address, entry) for address, entry in placed if not is_essential(entry)], most),
+            *_fold_entries([(address, entry) for address, entry in placed if is_essential(entry)], most),
         ]
         ticks = draw_ticks(self._store, [entry for _, entry in folded], quotes_lines=quotes_lines)
         for (address, _), tick in zip(folded, ticks, strict=True):
             rows[self._tracks[address]]["bars"].append(tick)
+
+
+class Position(NamedTuple):
+    """The times of an item, and what the items with which it can be merged have in common."""
+
+    sort: Hashable
+    began: float
+    ended: float
+
+
+def group_neighbours[Item](items: Sequence[Item], locate: Callable[[Item], Position], most: int) -> list[list[Item]]:
+    """Return at most `most` groups, or else one for each sort.  A group has the short items of one time step."""
+    if len(items) <= most:
+        return [[item] for item in items]
+    positions = [*map(locate, items)]
+    first = min(position.began for position in positions)
+    length, step = max(position.ended for position in positions) - first, FIRST_STEP_S
+    while True:
+        groups: dict[Hashable, list[Item]] = {}
+        for place, (sort, began, ended) in enumerate(positions):
+            key = (sort, (began - first) // step) if ended - began < step else place
+            groups.setdefault(key, []).append(items[place])
+        if len(groups) <= most or step > length:
+            return [*groups.values()]
+        step *= 2
+
+
+def _fold_entries(entries: Sequence[tuple[RowAddress, Entry]], most: int) -> list[tuple[RowAddress, FoldedEntry]]:
+    """Return the entries with their rows.  Beyond the limit, neighbours of one kind in one row share a tick."""
+
+    def locate(item: tuple[RowAddress, Entry]) -> Position:
+        address, entry = item
+        return Position((address, entry.kind), entry.ts, entry.ts)
+
+    groups = group_neighbours(entries, locate, most)
+    return [(address, FoldedEntry(first, [entry for _, entry in rest])) for (address, first), *rest in groups]
+
+
+def _fold_periods(tracks: Sequence[Track], most: int) -> None:
+    """Reduce the bars of some rows to the limit.  Neighbours that look alike share a bar."""
+
+    def locate(item: tuple[Track, Period]) -> Position:
+        track, period = item
+        return Position((track, period.kind, period.is_fault), period.began, period.ended)
+
+    groups = group_neighbours([(track, period) for track in tracks for period in track.periods], locate, most)
+    for track in tracks:
+        track.periods = []
+    for group in groups:
+        group[0][0].periods.append(_merge_periods([period for _, period in group]))
+
+
+def _merge_periods(periods: Sequence[Period]) -> Period:
+    first = periods[0]
+    if len(periods) == 1:
+        return first
+    labels = label("<count> similar periods", count=str(len(periods)))
+    if first.labels:
+        labels[:0] = label(
+            "<count> similar periods. The first: <first>", count=str(len(periods)), first=first.labels[0]
+        )
+    node = first.node if all(period.node == first.node for period in periods) else None
+    return first._replace(ended=max(period.ended for period in periods), labels=labels, node=node)

@@ -13,20 +13,22 @@ from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparis
 from pcmklog.report.chart.content.picture import draw_picture
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.services import build_service_lanes, list_bands, list_incident_outages
-from pcmklog.report.chart.content.title import write_title
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, ChartDraft, LaneDraft, Period, Track, label
 from pcmklog.report.data.postmortem.types import Postmortem
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.prose import drop_full_stop
-from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.narrative.prose import compose, drop_full_stop
+from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.sequences.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.store import Store
 from pcmklog.timeline.phases.fencing import is_fencing_result
+from pcmklog.timeline.phases.lookup import index_sequences
 from pcmklog.timeline.phases.model import Frame
 
 MAX_BARS = 80  # in a row; the chart ends where a row would have more
 MAX_RED_ARROWS = 2
+
+MEMBERSHIP_RULES = ("MEM", "QRM")  # how their codes begin
 
 
 def add_charts(postmortem: Postmortem, stores: Mapping[str | None, Store], reports: Sequence[IncidentReport]) -> None:
@@ -49,7 +51,7 @@ def draft_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     if (focus := choose_focus(case, events, waterfall)) is None:
         return None
     lanes = _build_lanes(case, focus)
-    title = write_title(case, focus, waterfall)
+    title = _write_title(case, focus, waterfall)
     if (until := _find_cut(lanes)) is not None and until > focus.frame.since:
         focus, title = focus._replace(frame=Frame(focus.frame.since, until)), [*title, " (first part)"]
         lanes = _build_lanes(case, focus)
@@ -163,3 +165,44 @@ def _draw_fencing(case: IncidentContext, focus: Focus, lanes: Mapping[str, LaneD
         for lane, track in tracks:
             if lane is not target and any(period.proof == entry.proofs[0] for period in track.periods):
                 yield ArrowDraft(Anchor(track, entry.ts), Anchor(target.tracks[0], entry.ts))
+
+
+def _write_title(case: IncidentContext, focus: Focus, waterfall: Waterfall | None) -> Prose:
+    """Return the title of the chart of an incident."""
+    started = [node for node in focus.failed if "startup" in _list_sequence_kinds(case, focus, node)]
+    if started[1:] and any(map(is_mismatch, case.report.findings)):
+        return compose("Startups of `<nodes>`", nodes=started)
+    if case.fenced:
+        return _name_fencing(case, case.fenced)
+    if waterfall:
+        node = waterfall["failing"]["node"]
+        kinds = _list_sequence_kinds(case, focus, node) or [waterfall["failing"]["kind"]]
+        return compose(f"{' and '.join(kinds).capitalize()} of `<node>`", node=node)
+    return _name_subject(case, focus)
+
+
+def _name_fencing(case: IncidentContext, fenced: list[str]) -> Prose:
+    """Return the title for fenced nodes.  It distinguishes the failure of a node from that of a resource on it."""
+    first = case.first_failure
+    if first in case.fencings or first.node not in fenced:
+        return compose("Fencing of `<nodes>`", nodes=fenced)
+    if first.operation and first.resources:
+        return compose("Failure of `<names>` and fencing of `<nodes>`", names=first.resources, nodes=fenced)
+    return compose("Failure and fencing of `<nodes>`", nodes=fenced)
+
+
+def _list_sequence_kinds(case: IncidentContext, focus: Focus, node: str) -> list[str]:
+    return [*dict.fromkeys(one.kind for one in index_sequences(case.store).select(node, focus.frame))]
+
+
+def _name_subject(case: IncidentContext, focus: Focus) -> Prose:
+    first = case.first_failure
+    if first.operation and first.resources and first.node:
+        return compose("Failure of `<names>` on `<node>`", names=first.resources, node=first.node)
+    if first.code.startswith(load_graph().of_stack) and first.node:
+        return compose("Cluster software on `<node>`", node=first.node)
+    if any(entry.kind == "software-paused" and entry.node == first.node for entry in case.entries):
+        return compose("Pause of `<node>`", node=first.node or "")
+    if first.code.startswith(MEMBERSHIP_RULES):
+        return ["Membership and quorum"]
+    return ["Services and nodes" if focus.services or focus.bystanders else "Nodes"]

@@ -1,6 +1,6 @@
 """Build the chart of a startup or shutdown: one lane with the host, the daemons as a tree, units and resources."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
@@ -18,20 +18,28 @@ from pcmklog.report.chart.content.rows import (
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.tracks import ChartDraft, LaneDraft, Track
 from pcmklog.report.chart.sequences import steps
-from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
 from pcmklog.report.chart.types import Chart, list_rows
 from pcmklog.report.data.step_table.column import Column
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
 from pcmklog.report.sequences.types import Waterfall, WaterfallSequence
+from pcmklog.state.host.boots.sequence_steps import find_span
 from pcmklog.state.sequences.record import SequenceRecord
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.timeline.phases.absences import select_leaves
 from pcmklog.timeline.phases.model import Frame
+from pcmklog.timeline.phases.outages import Subject, map_services
+from pcmklog.timeline.phases.resources import list_notable_operations, select_operations
 
 UnitNames = Sequence[str]
 """The name of a unit, and the other names by which it is logged."""
+
+MARGIN, MIN_SEQUENCE_MARGIN_S, MAX_SEQUENCE_MARGIN_S = 0.04, 0.25, 5.0
+LABEL_ROOM = 2.5  # times the margin, after the last step
+MIN_COARSE_S = 8.0  # on a shorter axis, the ticks would have fractions that a log of whole seconds lacks
+OPERATION_GAP_S = 10.0  # between two operations that still belong to a startup
+MAX_SUBJECTS = 12
 
 
 class Failure(NamedTuple):
@@ -54,7 +62,7 @@ def build_sequence_chart(
     marked["steps"] = [{"since": None, "evidence": None, **step} for step in marked["steps"]]
     broken = [*(waterfall["broken"] if waterfall else ()), *list_broken_orders(marked)]
     late = (step.ts for step in list_late_steps(store, sequence, broken))
-    frame = choose_frame(store, sequence, [*(at for at in _list_times(marked) if at <= sequence.latest), *late])
+    frame = _choose_frame(store, sequence, [*(at for at in _list_times(marked) if at <= sequence.latest), *late])
     lane = LaneDraft("node", sequence.node, [*_list_tracks(store, sequence, row, units, frame)])
     steps.add_daemon_steps(lane.tracks, sequence, frame)
     if failure:
@@ -98,7 +106,7 @@ def _list_tracks(
         yield host
     yield from _expand_tree(build_daemon_tracks(store, node, frame))
     yield from build_unit_tracks(store, node, units, frame, host)
-    yield from build_resource_tracks(store, node, list_subjects(store, node, frame), frame)
+    yield from build_resource_tracks(store, node, _list_subjects(store, node, frame), frame)
 
 
 def _expand_tree(tracks: Sequence[Track]) -> Iterator[Track]:
@@ -115,3 +123,38 @@ def _sort_tree(lane: LaneDraft, sequence: SequenceRecord) -> None:
     if pacemaker and sequence.stack == "plugin-v0" and not lane.find_track("daemon", "pacemakerd"):
         lane.tracks.remove(pacemaker)
         lane.tracks.insert(sum(track.kind not in ("unit", "resource") for track in lane.tracks), pacemaker)
+
+
+def _choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]) -> Frame:
+    """Return a range with a sequence, the `times` of its steps, and the resource operations that follow a startup."""
+    known = [sequence.began, sequence.ended, *times]
+    since, until = min(known), max(known)
+    if sequence.kind == "startup":
+        for span in select_operations(store, sequence.node, Frame(since, find_span(store, sequence).until)):
+            if span.task != "stop" and span.first <= until + OPERATION_GAP_S:
+                until = max(until, min(span.last, sequence.latest))
+    margin = min(max((until - since) * MARGIN, MIN_SEQUENCE_MARGIN_S), MAX_SEQUENCE_MARGIN_S)
+    if not any(step.digits for step in sequence.steps):
+        margin = max(margin, (MIN_COARSE_S - (until - since)) / (1 + LABEL_ROOM))
+    return Frame(since - margin, until + margin * LABEL_ROOM)
+
+
+@once
+def _list_failed(store: Store) -> set[str]:
+    return {span.name for span in list_notable_operations(store) if span.outcome == "failed"}
+
+
+def _list_subjects(store: Store, node: str, frame: Frame) -> list[Subject]:
+    """Return the services with an operation on a node, first those that failed.
+
+    If a member of a group fails at any time, the members have rows of their own in every chart, for comparison.
+    """
+    services, failed = map_services(store), _list_failed(store)
+    subjects = []
+    for span in sorted(select_operations(store, node, frame), key=lambda span: span.outcome != "failed"):
+        service = services.get(span.name)
+        if service and failed.isdisjoint(service.resources):
+            subjects.append(service)
+        elif service or span.outcome == "failed":
+            subjects.append(Subject(span.name, (span.name,)))
+    return [*dict.fromkeys(subjects)][:MAX_SUBJECTS]
