@@ -5,8 +5,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from pcmklog.parsers.software.facts import list_software
-from pcmklog.rules.advice.cautions import WITH_STOPS, load_cautions
+from pcmklog.rules.advice.cautions import WITH_STOPS
 from pcmklog.rules.advice.environment import Environment
+from pcmklog.rules.advice.guard import load_cautions
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import Runbook, load_guides, load_runbooks

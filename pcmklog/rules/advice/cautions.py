@@ -2,13 +2,11 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import partial
-from typing import Any
 
-from pcmklog.common import packaged
 from pcmklog.model import Goal
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.final_state import FinalState, is_possible
-from pcmklog.rules.advice.guard import choose_passages
+from pcmklog.rules.advice.guard import choose_passages, load_cautions
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.interruptions import Interruptions, forecast_runbook, map_hosts
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
@@ -58,11 +56,6 @@ class Cautions:
             words = load_cautions()["unmodelled"]
             constructs = listing(words["construct"][kind] for kind in forecast.unmodelled[:MAX_CONSTRUCTS])
             yield fill_placeholders(words["others" if forecast.services else "alone"], {"constructs": constructs})
-
-
-def load_cautions() -> Mapping[str, Any]:
-    """Return the sentences of cautions.toml."""
-    return packaged.table("pcmklog.rules.advice", "cautions.toml")
 
 
 def choose_wording(wordings: Mapping[str, str], name: str, state: FinalState) -> str:

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from pcmklog.common import packaged
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.software.facts import find_software
-from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.edits import CLEAR_MOVES, SET_COROSYNC, UNKNOWN_EDIT, Edit, EditCautions, describe_without_cib
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
+from pcmklog.rules.advice.guard import load_cautions
 from pcmklog.rules.advice.interruptions import map_hosts
 from pcmklog.rules.advice.resource_cautions import Reach, describe_obstacles, describe_reach, make_plain
 from pcmklog.state.placement.consequences import name_service

@@ -212,6 +212,11 @@ def _write_check(opening: str, damage: Mapping[str, Any]) -> str:
     return f"[asks] {opening} {damage['state']}" + (f":{commands}\n   " if commands else ". ")
 
 
+def load_cautions() -> Mapping[str, Any]:
+    """Return the sentences of cautions.toml."""
+    return packaged.table("pcmklog.rules.advice", "cautions.toml")
+
+
 @cache
 def load_damages() -> Mapping[str, Any]:
     """Return the kinds of damage by name."""

@@ -10,8 +10,8 @@ from pcmklog.common import packaged
 from pcmklog.common.text_fit import shorten_at_word
 from pcmklog.model import Goal
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED
-from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.guard import load_cautions
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, map_hosts
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,

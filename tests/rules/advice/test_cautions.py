@@ -6,10 +6,11 @@ import pytest
 
 from pcmklog.model import Goal
 from pcmklog.pipeline import examine
-from pcmklog.rules.advice.cautions import Cautions, load_cautions
+from pcmklog.rules.advice.cautions import Cautions
 from pcmklog.rules.advice.edits import MAY_UNFENCE, UNFENCING_UNKNOWN
 from pcmklog.rules.advice.environment import detect_environment, stack_environment
 from pcmklog.rules.advice.final_state import read_cib_state, read_final_state
+from pcmklog.rules.advice.guard import load_cautions
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_untried
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.hazards import Hazard

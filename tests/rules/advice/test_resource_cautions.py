@@ -9,10 +9,9 @@ import pytest
 
 from pcmklog.model import Goal
 from pcmklog.pipeline import examine
-from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.guard import choose_passages, load_risks
+from pcmklog.rules.advice.guard import choose_passages, load_cautions, load_risks
 from pcmklog.rules.advice.recovery import Recovery, Ruling, write_withheld
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.resource_cautions import describe_runbook

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from pcmklog.rules.advice.cautions import load_cautions
+from pcmklog.rules.advice.guard import load_cautions
 from pcmklog.rules.advice.hazard_steps import load_words
 
 REPEATED = ("late-fencing", "unclean-stop")  # they announce a fencing, after which the step is to be repeated
