@@ -35,10 +35,11 @@ class ForkSymptom(Enum):
 
 
 class ForkFailure(NamedTuple):
-    """A series of failed forks with one symptom."""
+    """A series of failed forks with one symptom.  `refusals` are the kernel's messages that give the reason."""
 
     symptom: ForkSymptom
     events: Sequence[Event]
+    refusals: Sequence[Event]
 
 
 class Hang(NamedTuple):
@@ -63,15 +64,15 @@ def list_fork_failures(store: Store) -> list[ForkFailure]:
         if symptom := _classify_fork(event):
             by_symptom.setdefault(symptom, []).append(event)
     refusals = by_symptom.pop(ForkSymptom.KERNEL_REFUSED, [])
-    by_daemons = TimeIndex(event for events in by_symptom.values() for event in events)
+    by_kernel, by_daemons = TimeIndex(refusals), TimeIndex(event for events in by_symptom.values() for event in events)
     failures = [
-        ForkFailure(symptom, series)
+        ForkFailure(symptom, series, _select_near(by_kernel, node, series))
         for symptom, events in by_symptom.items()
-        for _, series in split_episodes(store, events, EPISODE_GAP_S)
+        for node, series in split_episodes(store, events, EPISODE_GAP_S)
     ]
     for node, series in split_episodes(store, refusals, EPISODE_GAP_S):
         if not _select_near(by_daemons, node, series):
-            failures.append(ForkFailure(ForkSymptom.KERNEL_REFUSED, series))
+            failures.append(ForkFailure(ForkSymptom.KERNEL_REFUSED, series, ()))
     return failures
 
 
