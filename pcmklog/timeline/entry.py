@@ -39,7 +39,7 @@ class Details(NamedTuple):
     changes: tuple[str, ...] = ()  # the differences in the CIB
     reason: str = ""  # quoted from a cited line
     seconds: float | None = None
-    count: int | None = None  # how often the event happened in close succession
+    occurrences: int | None = None  # how often the event happened in close succession
 
 
 NO_DETAILS = Details()

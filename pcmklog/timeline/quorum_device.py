@@ -47,7 +47,7 @@ def _list_losses(store: Store) -> Iterator[Entry]:
         details = Details(
             device="quorum disk" if first.kind.startswith("qdisk") else "quorum device",
             reason=(error or first).text.split(" | ")[0].rstrip("."),
-            count=sum(event.text == first.text for event in events),  # the other lines are attempts to reconnect
+            occurrences=sum(event.text == first.text for event in events),  # the other lines are attempts to reconnect
         )
         yield cite_episode("device-lost", node, events, details).add_support(error.id if error else None)
 

@@ -49,7 +49,7 @@ def _list_token_timeouts(store: Store) -> Iterator[Entry]:
         details = Details(
             nodes=nodes,
             peer=min(lost) if is_one_outsider else "",
-            count=max(Counter(event.node for event in events).values()),
+            occurrences=max(Counter(event.node for event in events).values()),
             seconds=next((int(ms) / 1000 for ms in timeouts_ms if ms.isdecimal()), None),
         )
         yield cite_episode("token-lost", events[0].node, events, details)._replace(is_routine=bool(lost))
@@ -75,7 +75,7 @@ def _list_retransmissions(store: Store) -> Iterator[Entry]:
             failures_first = sorted(events, key=lambda event: event.kind != "totem.failed_to_receive")
             yield cite_episode("receive-failed", node, failures_first)
         elif count >= MIN_RETRANSMISSIONS:
-            details = Details(count=count, seconds=last - first if last - first >= ROUNDING_S else None)
+            details = Details(occurrences=count, seconds=last - first if last - first >= ROUNDING_S else None)
             is_of_join = has_time_between(returns, last - RING_SETTLES_S, first + RING_SETTLES_S)
             entry = cite_episode("messages-retransmitted", node, events, details)
             yield entry._replace(is_routine=is_of_join and not is_excerpt(store))
@@ -99,7 +99,7 @@ def _list_flapping(store: Store) -> Iterator[Entry]:
     for group in groups:
         events = sorted((event for burst in group for event in burst), key=lambda event: event.ts)
         seconds = events[-1].ts - events[0].ts
-        details = Details(nodes=list_loggers(events), count=max(map(_count_memberships, group)), seconds=seconds)
+        details = Details(nodes=list_loggers(events), occurrences=max(map(_count_memberships, group)), seconds=seconds)
         yield cite_episode("membership-flapped", None, events, details)
 
 

@@ -127,7 +127,7 @@ class _NeighbourIndex:
 
 def _identify_repeat(entry: Entry) -> Hashable:
     """Return what the repeats of an event have in common.  Their process IDs, durations and counts can differ."""
-    return entry.kind, entry.node, entry.details._replace(pid=None, seconds=None, count=None)
+    return entry.kind, entry.node, entry.details._replace(pid=None, seconds=None, occurrences=None)
 
 
 def _report_match(pattern: TimelinePattern, entry: Entry, repeats: Sequence[Entry]) -> Finding:

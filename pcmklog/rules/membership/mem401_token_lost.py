@@ -69,6 +69,6 @@ def _write_title(entry: Entry, *, is_harmless: bool, is_spread: bool) -> str:
     timeout = f" ({details.seconds * 1000:.0f} ms)" if details.seconds else ""
     where = f" on {listing(details.nodes)}" if details.nodes else ""
     at = ", first at" if is_harmless and is_spread else " at"  # a node that was paused logs the timeout afterwards
-    again = f", {times(details.count)}" if details.count and details.count > 1 else ""
+    again = f", {times(details.occurrences)}" if details.occurrences and details.occurrences > 1 else ""
     outcome = ", but no node dropped out of the cluster" if is_harmless else ""
     return f"The Corosync token timed out{timeout}{where}{at} {clock(entry.real_time)}{again}{outcome}."

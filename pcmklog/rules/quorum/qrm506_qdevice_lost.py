@@ -73,7 +73,7 @@ def _report_loss(store: Store, entry: Entry) -> Finding:
     else:
         verb = "could not start" if failed_start and events[0].kind == "unit.main_exited" else "lost"
     when = extent.describe(entry.ts, entry.until)
-    again = f" ({times(details.count)})" if details.count and details.count > 1 else ""
+    again = f" ({times(details.occurrences)})" if details.occurrences and details.occurrences > 1 else ""
     finding = report_entry(entry, f"{entry.node} {verb} its {details.device} {when}{again}: {details.reason}.")
     return replace(
         finding,
