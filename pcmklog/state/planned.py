@@ -20,7 +20,7 @@ from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.nodes.restarts import Restart, find_restart
+from pcmklog.state.nodes.shutdown_requests import Restart, find_restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command

@@ -5,11 +5,10 @@ The timeline is built from `state/`, and knows nothing of findings, incidents or
 entry.py, kinds.toml   an entry, and the closed list of its kinds with their sentences
 hosts.py, software.py, membership.py, fencing.py, services.py, administration.py
                        the entries of each subject
-sudden_ends.py, self_resets.py, daemons.py, joins.py, commands.py
+sudden_ends.py, daemons.py, joins.py, commands.py
                        the parts of these subjects that need more work
 links.py, network.py, ring.py, dropouts.py, partitions.py, quorum.py, quorum_device.py
                        the parts of the membership, from the network upwards
-episodes.py            one entry for an event that is logged many times
 service_support.py     the further lines that show the names and nodes in the entries about services
 order.py               the order of entries whose timestamps do not decide it
 selection.py           the entries of a time range or of some nodes, with repeats folded

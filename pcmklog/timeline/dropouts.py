@@ -16,6 +16,7 @@ from pcmklog.model import DatedEvent, Event
 from pcmklog.parsers import daemons
 from pcmklog.state.membership.member_losses import (
     PARTITION_SIDES_S,
+    VICTIM_KINDS,
     MemberLoss,
     PlannedStops,
     find_partitions,
@@ -24,11 +25,9 @@ from pcmklog.state.membership.member_losses import (
     read_planned_stops,
 )
 from pcmklog.state.membership.members import map_member_names
-from pcmklog.state.membership.reported_losses import VICTIM_KINDS
 from pcmklog.state.virtual_time import fill_in_times
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.episodes import list_loggers
+from pcmklog.timeline.entry import Details, Entry, list_loggers
 
 DEPARTURES = ("node-lost", "node-left", "peer-lost")
 """The kinds of the entries that can show a dropout."""

@@ -1,13 +1,13 @@
-"""An entry of the timeline, and the table of its kinds."""
+"""An entry of the timeline, the lines that it cites, and the table of its kinds."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Literal, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_record
 from pcmklog.database.near import TimeIndex, index_times
-from pcmklog.model import Line
+from pcmklog.model import DatedEvent, Event, Line
 from pcmklog.state.virtual_time import get_real_time
 
 MAX_CHANGES = 4  # of the CIB that an entry lists and cites; further ones are counted
@@ -128,3 +128,33 @@ def load_kinds() -> Mapping[str, Kind]:
     """Return the kinds of entries by their names."""
     table = packaged.table(__package__, "kinds.toml")
     return {name: read_record(Kind, entry, f"kinds.toml, [{name}]") for name, entry in table.items()}
+
+
+def list_loggers(events: Sequence[DatedEvent]) -> tuple[str, ...]:
+    """Return the nodes that logged some events, in alphabetical order."""
+    return tuple(sorted({event.node for event in events if event.node}))
+
+
+def cite_episode(kind: str, node: str | None, events: Sequence[DatedEvent], details: Details = NO_DETAILS) -> Entry:
+    """Return an entry that begins with the first event.  It cites one line of each node, and the others are echoes."""
+    first_by_node: dict[str | None, int] = {}
+    for event in events:
+        first_by_node.setdefault(event.node, event.id)
+    proofs = tuple(first_by_node.values())
+    echoes = tuple(event.id for event in events if event.id not in proofs)
+    began, ended = events[0].ts, max(event.ts for event in events)
+    return Entry(began, kind, node, proofs, details, echoes=echoes, until=ended if ended > began else None)
+
+
+def cite_reason(
+    evidence: Sequence[int], events: Mapping[int, Event], reasons: Iterable[str | None]
+) -> tuple[tuple[int, ...], str]:
+    """Return the events to cite, and the first of the reasons that one of them states word for word, if any.
+
+    The first event of the `evidence` is always cited.
+    """
+    for reason in filter(None, reasons):
+        for number in evidence:
+            if number in events and reason in events[number].text:
+                return tuple(dict.fromkeys((evidence[0], number))), reason
+    return (evidence[0],), ""

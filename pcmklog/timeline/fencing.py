@@ -17,8 +17,7 @@ from pcmklog.state.fencing.requests import (
 from pcmklog.state.onset import read_timeout
 from pcmklog.store import Store, once
 from pcmklog.timeline.commands import follows_command
-from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.quotes import cite_reason
+from pcmklog.timeline.entry import Details, Entry, cite_reason
 
 LATER_KINDS = frozenset({*PROGRESS_KINDS, *SUCCESS_KINDS, *FAILURE_KINDS})
 

@@ -12,8 +12,7 @@ from pcmklog.state.sequences.gaps import read_gaps
 from pcmklog.store import Store
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.self_resets import list_self_resets
-from pcmklog.timeline.sudden_ends import list_sudden_ends
+from pcmklog.timeline.sudden_ends import list_self_resets, list_sudden_ends
 
 SAME_JUMP_S = 120.0  # within which the time daemon's line and the comparison of the clocks show one jump
 

@@ -12,7 +12,7 @@ from pcmklog.state.nodes.presence import was_greeted
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MCP
-from pcmklog.state.sequences.failed_joins import shows_join
+from pcmklog.state.sequences.failed_starts import shows_join
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER
 from pcmklog.store import Store, once

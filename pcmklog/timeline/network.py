@@ -11,8 +11,7 @@ from pcmklog.state.membership.links import LINKS_FALL_S, name_other_end
 from pcmklog.state.membership.member_losses import read_planned_stops
 from pcmklog.state.virtual_time import fill_in_times
 from pcmklog.store import Store
-from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.episodes import cite_episode
+from pcmklog.timeline.entry import Details, Entry, cite_episode
 from pcmklog.timeline.links import index_ring_failures
 
 CARD_TO_TOKEN_S = 60.0  # in which the token times out after the interface of the cluster network has gone down

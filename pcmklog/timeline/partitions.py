@@ -11,8 +11,7 @@ from pcmklog.state.membership.member_losses import MemberLoss, find_partitions, 
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.virtual_time import fill_in_times
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Details, Entry, Proof
-from pcmklog.timeline.episodes import cite_episode
+from pcmklog.timeline.entry import Details, Entry, Proof, cite_episode
 
 REUNION_KINDS = ("membership.dirty_rejoin", "node.undead", "heartbeat.returned", "dc.another")
 

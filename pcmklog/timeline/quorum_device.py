@@ -11,8 +11,7 @@ from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.episodes import cite_episode
+from pcmklog.timeline.entry import Details, Entry, cite_episode
 
 RECONNECT_GAP_S = 120.0  # a longer pause ends a series of attempts to reach the device
 DAEMONS = ("corosync-qdevice", "qdiskd")

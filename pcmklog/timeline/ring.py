@@ -17,8 +17,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.state.virtual_time import fill_in_times
 from pcmklog.store import Store
-from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.episodes import cite_episode, list_loggers
+from pcmklog.timeline.entry import Details, Entry, cite_episode, list_loggers
 
 TOKEN_ROUND_S = 15.0  # from one timeout of the token to the next, while the nodes fail to agree on a membership
 MIN_RETRANSMISSIONS = 8  # within a minute; fewer are normal under load

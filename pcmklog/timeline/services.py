@@ -24,9 +24,8 @@ from pcmklog.state.resources.tables import (
 )
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.store import Row, Store
-from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
+from pcmklog.timeline.entry import Bounds, Details, Entry, Proof, cite_reason
 from pcmklog.timeline.fencing import list_fencing_results
-from pcmklog.timeline.quotes import cite_reason
 from pcmklog.timeline.service_support import support_beginning, support_end, support_names
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 

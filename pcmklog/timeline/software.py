@@ -15,8 +15,7 @@ from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, 
 from pcmklog.store import Row, Store, once
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.daemons import list_daemon_entries
-from pcmklog.timeline.entry import Details, Entry, Proof
-from pcmklog.timeline.quotes import cite_reason
+from pcmklog.timeline.entry import Details, Entry, Proof, cite_reason
 
 SAME_SOFTWARE_FAILURE_S = 10.0  # within which the messages of the daemons and of systemd report one failure
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}

@@ -6,7 +6,7 @@ import pytest
 
 from benchmarks.month import make_month
 from pcmklog.analyze import analyze
-from pcmklog.state.host.actions import cron
+from pcmklog.state.host.actions import jobs
 from tests.support.paths import SAMPLES
 from tests.support.statements import asked
 
@@ -27,7 +27,7 @@ def test_each_of_many_like_faults_is_an_incident_and_the_jobs_of_its_time_are_re
     for path, lines in files.items():
         (tmp_path / path).parent.mkdir(parents=True)
         (tmp_path / path).write_text("".join(lines))
-    with mock.patch.object(cron, "parse_cron_runs", wraps=cron.parse_cron_runs) as parse:
+    with mock.patch.object(jobs, "parse_cron_runs", wraps=jobs.parse_cron_runs) as parse:
         assert len(analyze([tmp_path])["incidents"]) == faults
     readers = 3  # the suspected jobs, the leads, and the changes since the last success each have their own period
     assert 0 < parse.call_count <= readers * faults * len(files)

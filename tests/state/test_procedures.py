@@ -12,8 +12,8 @@ from pcmklog.rules.engine.planned_work import list_normal_codes
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.procedures.deviations import CHECKS
 from pcmklog.state.procedures.model import Misstep, WorkStep, load_procedures, load_step_kinds
-from pcmklog.state.procedures.recognition import recognise_work
 from pcmklog.state.procedures.witnesses.corosync_files import compare_versions
+from pcmklog.state.procedures.work import recognise_work
 from tests.support.logs import loaded
 
 DAY = 86400

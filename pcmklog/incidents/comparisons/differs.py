@@ -32,7 +32,7 @@ from pcmklog.state.host.actions.packages import read_versions
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.accounts import read_account_ids
-from pcmklog.state.host.collected.node_files import map_node_files
+from pcmklog.state.host.collected.outputs import map_node_files
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.state.host.peers.own_values import generalize_line, identify_node

@@ -21,7 +21,7 @@ from pcmklog.state.host.actions.packages import HISTORY
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
-from pcmklog.state.resources.agent_output import is_noise
+from pcmklog.state.resources.complaints import is_noise
 from pcmklog.store import Store
 
 # Points, and what is left of them.

@@ -30,7 +30,7 @@ from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
-from pcmklog.state.host.collected.node_files import map_node_files
+from pcmklog.state.host.collected.outputs import map_node_files
 from pcmklog.state.host.peers.peer_files import FileLine, is_compared_by_lines, read_file_lines
 from pcmklog.state.reactions.history import find_unusual_settings, list_decisions
 from pcmklog.store import Row, Store

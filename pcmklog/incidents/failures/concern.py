@@ -35,8 +35,7 @@ from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.state.fact import Fact
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import Routine
-from pcmklog.state.resources.agent_output import find_first_error
-from pcmklog.state.resources.complaints import is_from_success
+from pcmklog.state.resources.complaints import find_first_error, is_from_success
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.store import Store

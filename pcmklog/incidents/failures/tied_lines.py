@@ -31,7 +31,7 @@ from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
 from pcmklog.parsers.software.facts import clear_with_user_software
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.resources.agent_output import find_first_error, is_noise
+from pcmklog.state.resources.complaints import find_first_error, is_noise
 from pcmklog.state.status.pasted import drop_status_lines
 from pcmklog.store import Store
 

@@ -43,8 +43,8 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.state.resources.blocked import list_barred
-from pcmklog.state.resources.dependent_stops import map_colocation_stops, map_timeout_outages
 from pcmklog.state.resources.occupancy import find_second_copies
+from pcmklog.state.resources.outage_reasons import map_colocation_stops, map_timeout_outages
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages

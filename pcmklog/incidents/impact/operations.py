@@ -9,8 +9,7 @@ from pcmklog.incidents.claims.observed import ServicesMoved
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.unit_jobs import find_phase
-from pcmklog.state.host.boots.unit_spans import pair_unit_changes
-from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.boots.units import pair_unit_changes, read_unit_changes
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.spans import OperationSpan

@@ -16,8 +16,7 @@ from pcmklog.incidents.window import Window
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.procedures.model import STEP_REACTION_S, Work
-from pcmklog.state.procedures.recognition import PROCEDURE_STEP_GAP_S
-from pcmklog.state.procedures.work import list_work
+from pcmklog.state.procedures.work import PROCEDURE_STEP_GAP_S, list_work
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service, index_services
 from pcmklog.state.unexplained import Stop, find_other_stops

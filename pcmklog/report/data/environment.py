@@ -6,7 +6,7 @@ from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Section
 from pcmklog.report.data.coverage import describe_releases
-from pcmklog.state.host.logs.span import find_log_span
+from pcmklog.state.host.logs.lines import find_log_span
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.misnamed import list_misnamed_runs

@@ -24,7 +24,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.membership.missing_members import list_members_without_logs, list_unobserved_periods
 from pcmklog.state.nodes.absences import find_absence, read_absences
-from pcmklog.state.nodes.restarts import Restart
+from pcmklog.state.nodes.shutdown_requests import Restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order, list_interrupted
 from pcmklog.state.procedures.model import MAINTENANCES, STEP_REACTION_S, Work, WorkStep

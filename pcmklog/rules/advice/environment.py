@@ -15,7 +15,7 @@ from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.host.boots.unit_names import CONTROLLED, NAMED_EVENTS, list_name_columns
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
-from pcmklog.state.status.software import map_shown_releases
+from pcmklog.state.status.status_facts import map_shown_releases
 from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
 

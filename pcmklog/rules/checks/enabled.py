@@ -10,8 +10,12 @@ from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
-from pcmklog.state.resources.outside.actions import find_outside_start, was_managed_before
-from pcmklog.state.resources.outside.units import UNIT_CLASSES, list_units_of_agent
+from pcmklog.state.resources.outside.units import (
+    UNIT_CLASSES,
+    find_outside_start,
+    list_units_of_agent,
+    was_managed_before,
+)
 from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, day, listing

@@ -15,9 +15,9 @@ from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.checks.faults import Fault, find_faults
 from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fencing, read_devices
+from pcmklog.state.config.cluster_windows import compute_token_ms
 from pcmklog.state.config.config_files import parse_number
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
-from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.placement.history import explain_cib, find_input, load_placement
 from pcmklog.store import Row, Store

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pcmklog.common.windows import LONGEST_REBOOT_S
 from pcmklog.model import Finding, Line
-from pcmklog.state.nodes.crash_dumps import find_crash_dumps
+from pcmklog.state.nodes.ends.consoles import find_crash_dumps
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 

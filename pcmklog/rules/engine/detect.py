@@ -30,7 +30,7 @@ from pcmklog.rules.engine.planned_work import demote_planned_work
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import date_other_days
 from pcmklog.rules.known.lines import explain_harmless_lines
-from pcmklog.state.host.logs.copied_services import map_copied_service_lines
+from pcmklog.state.host.logs.lines import map_copied_service_lines
 from pcmklog.store import Store
 from pcmklog.words import record_times
 

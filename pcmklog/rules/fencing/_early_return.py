@@ -7,7 +7,7 @@ from pcmklog.common.windows import LOSS_TO_FENCING_S, QUICK_REBOOT_S, ROUNDING_S
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.config.cluster_windows import find_token_ms
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.returns import STARTS, Sign, read_returns
 from pcmklog.state.nodes.stacks import SYSV, find_stack

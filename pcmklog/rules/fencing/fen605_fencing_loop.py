@@ -32,8 +32,7 @@ from pcmklog.model import EntryName, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.fencing._episodes import REQUESTS, SUCCESSES, select_episodes
-from pcmklog.state.fencing.episodes import FencingEpisode
-from pcmklog.state.fencing.races import list_randomly_delayed
+from pcmklog.state.fencing.episodes import FencingEpisode, list_randomly_delayed
 from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
 from pcmklog.state.placement.history import load_latest_cib

@@ -10,9 +10,9 @@ from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Record
 from pcmklog.rules.known.speakers import PROMPT
-from pcmklog.state.host.logs.copied_services import map_copied_service_lines
+from pcmklog.state.host.logs.lines import map_copied_service_lines
 from pcmklog.state.host.logs.records import LogLine
-from pcmklog.state.resources.agent_output import SPECIFIC_WORDS
+from pcmklog.state.resources.complaints import SPECIFIC_WORDS
 from pcmklog.store import Store
 
 MARK = compile_lazily(r"(?i)(?<![\w'(/-])(?:(warn(?:ing)?)|error|crit(?:ical)?|fatal|emerg)[:\]]")

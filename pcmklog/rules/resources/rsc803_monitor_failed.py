@@ -41,7 +41,7 @@ from pcmklog.rules.resources._operations import (
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.resources.failures import DECLARED
-from pcmklog.state.resources.outside.actions import find_outside_stop
+from pcmklog.state.resources.outside.units import find_outside_stop
 from pcmklog.state.resources.tables import index_services, list_outages, list_runs
 from pcmklog.store import Store
 from pcmklog.words import clock

@@ -38,7 +38,7 @@ from pcmklog.rules.engine.series import report_series
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
 from pcmklog.state.resources.occupancy import find_double_starts
-from pcmklog.state.resources.outside.actions import find_outside_start
+from pcmklog.state.resources.outside.units import find_outside_start
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 

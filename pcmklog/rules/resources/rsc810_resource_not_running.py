@@ -60,8 +60,8 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockages, find_short_blockage
 from pcmklog.state.resources.cluster_stops import find_cluster_stops
 from pcmklog.state.resources.evictions import find_evictions
+from pcmklog.state.resources.left_down import CHANGE_TO_STOP_S, list_unrestarted
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.unrestarted import CHANGE_TO_STOP_S, list_unrestarted
 from pcmklog.state.status.status_facts import (
     Stated,
     are_simultaneous,

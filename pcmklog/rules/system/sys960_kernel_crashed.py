@@ -35,8 +35,7 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.episodes import fill_in_node
-from pcmklog.state.nodes.crash_dumps import find_crash_dumps
-from pcmklog.state.nodes.ends.consoles import Placement, place_last_words
+from pcmklog.state.nodes.ends.consoles import Placement, find_crash_dumps, place_last_words
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store

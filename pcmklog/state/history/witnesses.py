@@ -19,7 +19,7 @@ from pcmklog.state.host.collected.file_times import LISTING_PRECISION_S
 from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
+from pcmklog.state.host.logs.search import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING

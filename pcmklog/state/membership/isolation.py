@@ -1,4 +1,4 @@
-"""Whether a Corosync stayed alone after its start although that of a peer was running."""
+"""Whether a Corosync stayed alone after its start, and for which peers it still waits."""
 
 from math import inf
 from typing import NamedTuple
@@ -6,10 +6,13 @@ from typing import NamedTuple
 from pcmklog.common.windows import MIN_ISOLATION_S, ROUNDING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
-from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.membership.retired import find_retired_nodes
+from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.state.nodes.remote_hosts import find_remote_nodes
 from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
 
@@ -72,3 +75,27 @@ def find_last_membership(store: Store, node: str, at: float) -> float:
     """Return when a node last entered a membership with others, before a time; -inf if the logs have none."""
     views = group_intervals(store, "members")[node]
     return max((one.since for one in views if one.since < at and len(one.value.split()) > 1), default=-inf)
+
+
+def map_awaited_nodes(store: Store, node: str, since: float) -> dict[str, bool]:
+    """Return the peers that a node has waited for since a time, each with whether it is known to be down.
+
+    There are none if the logs show that one of them runs: the two are then cut off from each other.
+    """
+    running = {run.node for run in read_runs(store) if run.role == MESSAGING and run.how == "running"}
+    states = (row for row in group_intervals(store, "quorum")[node] if row.since >= since)
+    if node not in running or any(row.value == "yes" for row in states):
+        return {}
+    views = [row for row in group_intervals(store, "members")[node] if row.value not in ("none", "unknown")]
+    seen = views[-1].value.replace(",", " ").split() if views else [node]
+    not_awaited = {*seen, *find_remote_nodes(store), *find_retired_nodes(store)}
+    absence, awaited = find_absence(store, node, since), {}
+    for peer in (row.name for row in store.table("node") if row.name not in not_awaited):
+        log_end = find_coverage(store).find_end(peer)
+        if peer not in running:
+            awaited[peer] = log_end is not None or find_absence(store, peer, since) is not None
+        elif absence and peer not in absence.observers and coalesce(log_end, inf) < since:
+            awaited[peer] = False  # its log breaks off before it could notice that the node had gone
+        else:
+            return {}
+    return awaited

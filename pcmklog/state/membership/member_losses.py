@@ -2,23 +2,31 @@
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import NamedTuple
 
-from pcmklog.common.windows import MEMBER_LIST_DELAY_S, MEMBERSHIP_LINES_S, ORDER_STEP_S, ORDERLY_LEAVE_S, SHUTDOWN_S
-from pcmklog.database.near import has_time_between
+from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.windows import (
+    LOCAL_LOSS_REPORTS_S,
+    MEMBER_LIST_DELAY_S,
+    MEMBERSHIP_LINES_S,
+    ORDER_STEP_S,
+    ORDERLY_LEAVE_S,
+    SHUTDOWN_S,
+)
+from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.rows import group_rows
+from pcmklog.database.rows import get_first_field, group_rows, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.membership.heartbeat import find_ping_nodes
 from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
-from pcmklog.state.membership.reported_losses import list_reported_losses
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.returns import MEMBERSHIP_KINDS, name_member, read_returns
+from pcmklog.state.nodes.returns import MEMBERSHIP_KINDS, STATE_KINDS, name_member, read_returns
 from pcmklog.state.nodes.run_index import index_messaging_runs, index_starts, list_started_runs
-from pcmklog.state.virtual_time import get_real_time, pair_with_times
-from pcmklog.store import Query, Store, once
+from pcmklog.state.virtual_time import VIRTUAL_EPOCH, get_real_time, pair_with_times
+from pcmklog.store import Query, Row, Store, once
 
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
@@ -41,6 +49,15 @@ where p.role = 'mcp' and p.how = 'stopped' and p.ended is not null
   )
 """,
 )
+
+VICTIM_KINDS = ("fenced.victim", "fenced.fencing", "rgmanager.service_taken_over")
+NO_PART, AT_START = "no longer part of the cluster", "post_join_delay"
+MEMBER_FAILED = compile_lazily(r"failed there|resource failure")  # why a node is fenced that is still a member
+# What says that a node was being shut down, or had been turned off on purpose.
+PLANNED = (
+    "node.shutdown_scheduled", "controller.peer_stop_requested", "node.gone_as_planned", "node.expected",
+    "fencing.succeeded", "rgmanager.peer_stopping",
+)  # fmt: skip
 
 
 class MemberLoss(NamedTuple):
@@ -93,7 +110,7 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
         times[loss.observer, loss.peer].append(loss.ts)
     reported = [
         MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), unexpected=gone.unexpected, is_reported=True)
-        for gone in list_reported_losses(store, known, formed, abrupt)
+        for gone in _list_reported_losses(store, known, formed, abrupt)
         if not has_time_between(
             times.get((gone.observer, gone.peer), ()), gone.ts - MEMBERSHIP_LINES_S, gone.ts + MEMBERSHIP_LINES_S
         )
@@ -316,3 +333,112 @@ class PlannedStops:
 def read_planned_stops(store: Store) -> PlannedStops:
     """Return when the nodes were stopped on purpose."""
     return PlannedStops(store, map_member_names(store))
+
+
+@dataclass
+class ReportedLoss:
+    """A report that `observer` lost `peer`; it is `unexpected` if a line says so."""
+
+    observer: str
+    peer: str
+    ts: float
+    events: list[int]
+    unexpected: bool
+
+
+def _list_reported_losses(
+    store: Store,
+    known: Mapping[str, str],
+    formed: Mapping[str, Sequence[float]],
+    abrupt: Mapping[str, Sequence[float]],
+) -> Iterator[ReportedLoss]:
+    """Yield the losses that Pacemaker reports and Corosync does not; `formed` has the times of its memberships.
+
+    At the times of `abrupt` Corosync said that a member left without a word, and not which.
+
+    Where somebody chose a few lines, one that names the lost node is enough if none says that it was shut down.
+    """
+    chosen = is_excerpt(store)
+    peers = (get_first_field(event, "node", "target", "nodeid") or "" for event in store.events(*PLANNED))
+    planned = {known.get(peer, peer) for peer in peers} if chosen else set()
+    planned |= _find_disconnected(store) if chosen else set()
+    nameless = any(peer.isdigit() for peer in planned)  # whoever that is: it may be the one that is gone
+    for gone in _merge_reports(sort_rows(_list_reports(store), "ts", "id"), known):
+        is_in_corosync_log = has_time_between(
+            formed.get(gone.observer, ()), gone.ts - MEMBERSHIP_LINES_S, gone.ts + MEMBERSHIP_LINES_S
+        )
+        gone.unexpected |= has_time_between(
+            abrupt.get(gone.observer, ()), gone.ts - LOCAL_LOSS_REPORTS_S, gone.ts + LOCAL_LOSS_REPORTS_S
+        )
+        unplanned = chosen and not is_in_corosync_log and not nameless and gone.peer not in planned
+        if unplanned or (gone.unexpected and (chosen or not is_in_corosync_log)):
+            yield gone
+
+
+def _find_disconnected(store: Store) -> set[str]:
+    """Return the resources that stopped without a failure: a remote node is named after its connection."""
+    stopped = {
+        get_first_field(event, "rsc")
+        for event in store.events("resource.ok")
+        if get_first_field(event, "task") == "stop"
+    }
+    return stopped - {get_first_field(event, "rsc") for event in store.events("resource.failed", "resource.timed_out")}
+
+
+def _merge_reports(rows: Iterable[Row], known: Mapping[str, str]) -> list[ReportedLoss]:
+    """Merge what the daemons of one node logged about one loss."""
+    found: list[ReportedLoss] = []
+    latest: dict[tuple[str, str], ReportedLoss] = {}
+    for number, row in enumerate(rows):
+        ts = VIRTUAL_EPOCH + number * 0.01 if row.ts is None else row.ts
+        peer = known.get(row.peer, row.peer)
+        last = latest.get((row.observer, peer))
+        if last is not None and ts - last.ts <= LOCAL_LOSS_REPORTS_S:
+            last.events.append(row.id)
+            last.unexpected |= row.unexpected
+        elif peer and peer != row.observer:
+            latest[row.observer, peer] = ReportedLoss(row.observer, peer, ts, [row.id], row.unexpected)
+            found.append(latest[row.observer, peer])
+    return found
+
+
+def _list_reports(store: Store) -> Iterator[Row]:
+    """Yield what nodes logged about a peer that left.
+
+    What counts as unexpected is written neither after a shutdown in order, nor if only Pacemaker went; that the DC left
+    the cluster is written after both.
+    """
+    absent = [
+        e._replace(node=get_first_field(e, "target")) for e in store.events("fencing.scheduled") if NO_PART in e.text
+    ]
+    scheduled, missed = {event.node for event in absent}, TimeIndex(absent)
+    present = {
+        get_first_field(event, "target")
+        for event in store.events("fencing.scheduled")
+        if MEMBER_FAILED.search(event.text)
+    }
+    never_came = any(AT_START in event.text for event in store.events("fenced.victim"))  # such a node is fenced as well
+    # Proxmox HA waits a minute before it fences a node that it misses.
+    changes = TimeIndex(event._replace(node=get_first_field(event, "node")) for event in store.events("ha.node_state"))
+    for event in store.events(*STATE_KINDS, *VICTIM_KINDS, "dc.left", "cpg.left", "node.unclean"):
+        kind, state, peer = event.kind, get_first_field(event, "state"), get_first_field(event, "node", "target") or ""
+        other_state = kind in STATE_KINDS and state not in ("lost", "DOWN")
+        if other_state or AT_START in event.text or (kind == "fenced.fencing" and never_came):
+            continue
+        is_missed = event.ts is None or missed.has(
+            peer, event.ts - LOCAL_LOSS_REPORTS_S, event.ts + LOCAL_LOSS_REPORTS_S
+        )
+        unexpected = (
+            kind in VICTIM_KINDS
+            or (
+                state == "lost" and event.ts is not None and missed.has(peer, event.ts, event.ts + LOCAL_LOSS_REPORTS_S)
+            )
+            or (kind == "cpg.left" and "cluster exit" in (get_first_field(event, "reason") or ""))
+            or (kind == "node.unclean" and (NO_PART in event.text or (peer in scheduled and is_missed)))
+        )
+        if kind == "node.unclean" and peer in present and not unexpected:
+            continue
+        seen = changes.last(peer, event.ts) if kind == "fenced.fencing" and event.ts is not None else None
+        lines = [seen, event] if seen and get_first_field(seen, "to") == "unknown" else [event]
+        for line in lines:
+            yield make_row(id=line.id, ts=lines[0].ts, observer=event.node or "", peer=peer, unexpected=unexpected)

@@ -16,8 +16,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
-from pcmklog.state.config.cluster_windows import find_loss_detection_s
-from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.config.cluster_windows import find_loss_detection_s, find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure

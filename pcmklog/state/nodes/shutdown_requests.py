@@ -1,6 +1,13 @@
-"""Who requested the shutdown of a node: systemd, an operator, the machine's shutdown, a signal, or pacemakerd."""
+"""Who requested the shutdown of a node, and whether it was part of an orderly restart."""
+
+from math import inf
+from typing import NamedTuple
 
 from pcmklog.common.windows import HOST_SHUTDOWN_S, SAME_MOMENT_S
+from pcmklog.model import Line
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Row, Store, once
 
 SHUTDOWN_REQUEST_S = 15.0  # before the first step of a shutdown, in which its request is logged
@@ -97,3 +104,27 @@ def _is_about_shutdown(row: Row, began: float) -> bool:
 def _is_cluster_unit(row: Row) -> bool:
     matching = f"{row.unit} {row.text}".lower()
     return any(word in matching for word in ("pacemaker", "corosync", "cman", "heartbeat"))
+
+
+class Restart(NamedTuple):
+    """The begin of a shutdown after which Pacemaker was started again, with the line that shows it."""
+
+    ts: float
+    node: str
+    proof: int | Line
+    is_reboot: bool
+
+
+def find_restart(store: Store, node: str, at: float) -> Restart | None:
+    """Return the restart for which a node was stopping at a time; none if Pacemaker failed, or ended by itself."""
+    run = find_shutdown(store, node, at, slack_s=inf)
+    if run is None or run.how != "stopped" or run.stopping is None or run.stopping_event is None:
+        return None
+    starts = (one.began for one in read_runs(store) if one.node == node and one.role == MCP and one.began)
+    back = min((ts for ts in starts if ts > run.stopping), default=-inf)
+    if back < at or index_shutdown_requests(store).is_own_decision(node, run.stopping):
+        return None
+    ended = run.ended or run.stopping
+    if host := find_host_shutdown(store, node, ended) or find_host_shutdown(store, node, at):
+        return Restart(host.began, node, host.proof, is_reboot=True)
+    return Restart(run.stopping, node, run.stopping_event, is_reboot=False)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from pcmklog.model import Finding
-from pcmklog.state.status.software import map_shown_stacks
+from pcmklog.state.status.status_facts import map_shown_stacks
 from pcmklog.store import Query, Store, once
 
 PACEMAKER = Query(

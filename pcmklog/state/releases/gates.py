@@ -1,14 +1,17 @@
-"""The version gates of `compatibility.toml`, and the events in which a component was refused at one of them."""
+"""The version gates of `compatibility.toml`, the refusals at them, and the upgrade or restore before a refusal."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.table_keys import read_records
-from pcmklog.common.windows import OUTPUT_DELAY_S, ROUNDING_S
+from pcmklog.common.windows import COMMAND_EFFECT_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
+from pcmklog.state.host.actions.activities import Activity, read_activities
+from pcmklog.state.host.actions.packages import read_package_changes
 from pcmklog.state.releases.compatibility import load_table
 from pcmklog.store import Store, once
 
@@ -22,6 +25,13 @@ from event
 where text like 'Completed cib\_%' escape '\' and regexp_matches(text, 'rc=-\d+, origin=[^/]+/(cibadmin|crm_shadow)/')
   and text not like 'Completed cib_query%'
 """)
+
+RELEASE_ACTION_S = 30 * 86400.0  # from an action to a failure with which it is reported
+UPGRADES_SCHEMA = compile_lazily(r"\bcibadmin\b.* (?:--upgrade|-u)\b|\bcib-upgrade\b|\bconfigure upgrade\b")
+RESTORES_CIB = compile_lazily(
+    r"^(?:\S*/)?(?:cp|mv|install|rsync|scp)\s.*\s/var/lib/(?:pacemaker/cib|heartbeat/crm)(?:/|/cib\.xml)?$"
+    r"|\bpcs config restore\b"
+)
 
 
 class Gate(NamedTuple):
@@ -129,3 +139,31 @@ def find_refused_change(store: Store, node: str | None, at: float | None) -> Ref
     if node is None or at is None or not (rows := _results(store).between([node], at, at + ROUNDING_S)):
         return None
     return RefusedChange(node if rows[0].origin == "local" else rows[0].origin, rows[0].tool, rows[0].id)
+
+
+def find_package_change(store: Store, names: Collection[str], at: float) -> Activity | None:
+    """Return the last recent change of the version of one of these packages, on any node."""
+    changes = read_package_changes(store, at - RELEASE_ACTION_S, at)
+    own = (one for one in changes if one.subject in names and one.new_version not in ("", one.old_version))
+    return max(own, key=lambda change: change.ts, default=None)
+
+
+def find_schema_upgrade(store: Store, at: float) -> tuple[Event, Activity | None] | None:
+    """Return the last accepted request to upgrade the schema, with the command that made it if that was logged."""
+    requests = [one for one in store.dated_events("cib.upgraded") if "node" in one.fields and one.ts <= at]
+    if not requests:
+        return None
+    origin, requested = requests[-1].fields["node"], requests[-1].ts
+    return requests[-1], _find_command(store, UPGRADES_SCHEMA, origin, requested - COMMAND_EFFECT_S, requested + 1)
+
+
+def find_cib_restore(store: Store, node: str | None, at: float) -> Activity | None:
+    """Return the last recent command that replaced the CIB file of a node."""
+    return _find_command(store, RESTORES_CIB, node, at - RELEASE_ACTION_S, at)
+
+
+def _find_command(
+    store: Store, pattern: re.Pattern[str], node: str | None, since: float, until: float
+) -> Activity | None:
+    commands = (one for one in reversed(read_activities(store, since, until)) if one.kind == "command")
+    return next((one for one in commands if one.node == node and pattern.search(one.subject)), None)

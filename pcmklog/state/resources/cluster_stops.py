@@ -15,9 +15,9 @@ from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.values import SECTIONS
 from pcmklog.state.placement.history import Input, find_input, load_latest_cib, load_placement
 from pcmklog.state.planned import list_interrupted
+from pcmklog.state.resources.left_down import CHANGE_TO_STOP_S
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.tables import Outage
-from pcmklog.state.resources.unrestarted import CHANGE_TO_STOP_S
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Store, once
 

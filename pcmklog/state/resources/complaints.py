@@ -5,6 +5,8 @@ names; else what the line speaks of tells it.
 """
 
 import re
+from collections.abc import Iterable
+from functools import lru_cache
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.times import unknown_first
@@ -17,9 +19,27 @@ from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.resources.agent_output import HARMLESS_WORDS, NOISE, SPECIFIC_WORDS
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Query, Row, Store, once
+
+# These patterns judge what an agent and its commands print.  They are used in SQL too, and ignore case.
+# Pacemaker's mark for no output, lines without a word, the warning of `su` for an account that has no home, and the
+# report that all output of a command was empty.  The nginx agent reports each `include` pattern that matches no file.
+NOISE = (
+    r"^-- empty --$|^[-=*#_. ]*$|cannot change directory to /nonexistent\b|warning: setlocale: "
+    r"|^ls: cannot access \x27/etc/nginx/[\w./-]*\*[\w.]*\x27: No such file"
+    r"|^(?:[^\x27]*\b(?:stderr|stdout|output)(?: [a-z ]+ \x27[^\x27]*\x27)?(?: is| was)?:? \x27\x27)+\W*$"
+)
+# Scripts look for files that need not exist, and go on; a carriage return at the end of their lines stops none.
+HARMLESS_WORDS = (
+    r"warning|deprecat|ignor|\\r.: command not found|"
+    r"^(?:cat|mv|rm|ls|cp|ln|grep|sed|awk|ch(?:own|mod)|touch|stat|kill|ps|head|tail|readlink): "
+)
+# Errors of the shell and the system.  A script goes on after them, so what it prints later is their consequence.
+SPECIFIC_WORDS = (
+    r": (?:command )?not found|syntax error|no such file or directory|permission denied|no space left"
+    r"|read-only file system|already in use|error while loading shared"
+)
 
 # Excerpts may lack the result: what the agent of a resource said just before the cluster stopped it there.
 BEFORE_STOP = Query(
@@ -250,3 +270,19 @@ def _index_output(store: Store) -> dict[int, ResourceOperation]:
 
 def _get_resource(event: Event) -> str:
     return strip_instance(get_first_field(event, "rsc") or event.daemon.partition("(")[2].removesuffix(")"))
+
+
+@lru_cache(4096)
+def is_noise(text: str) -> bool:
+    """Return whether a line of output says nothing about its operation."""
+    return re.search(NOISE, text, re.IGNORECASE) is not None
+
+
+def find_first_error(lines: Iterable[str]) -> str | None:
+    """Return the first specific error in the output of one operation.
+
+    >>> find_first_error(["cat: a.pid: No such file or directory", "line 9: ip: command not found", "invalid address"])
+    'line 9: ip: command not found'
+    """
+    specific = (line for line in lines if re.search(SPECIFIC_WORDS, line, re.IGNORECASE))
+    return next((line for line in specific if not re.search(HARMLESS_WORDS, line, re.IGNORECASE)), None)

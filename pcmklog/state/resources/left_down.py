@@ -1,16 +1,26 @@
 """The services that went down in the logs and are not seen running again, whatever the reason."""
 
+from collections.abc import Sequence
+from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.rows import group_rows
-from pcmklog.ingest.files.excerpts import is_paste
-from pcmklog.state.resources.places import find_places, read_service_history
+from pcmklog.common.windows import REACTION_S
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.placement.history import find_input
+from pcmklog.state.resources.places import find_places, find_requested_stops, read_service_history
 from pcmklog.state.resources.tables import IN_PLACE, NO_SERVICES, Outage, index_services, list_outages
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store
 
 Fate = Literal["down", "unpromoted", "stopped", "removed", "unseen"]
 """`stopped` is down after a clean stop; an `unseen` one may run where or when the logs would not show it."""
+
+CHANGE_TO_STOP_S = 10.0  # from a change of the CIB to the first stop, if a transition is in progress
 
 
 class DownService(NamedTuple):
@@ -55,3 +65,37 @@ def _judge_fate(store: Store, outage: Outage) -> Fate:
     if state == "unpromoted":
         return "unpromoted"
     return "stopped" if outage.is_left_stopped else "down"
+
+
+def list_unrestarted(store: Store) -> list[Outage]:
+    """Return their outages in order of time, if the logs would show a start on any node."""
+    stops = (row for row in find_requested_stops(store).values() if row.form not in NO_SERVICES)
+    rows = sorted((row for row in stops if not (row.unseen_on or row.is_partial)), key=lambda row: row.began)
+    if not rows or is_excerpt(store) or any(map(_was_tried_again, list_outages(store))):
+        return []
+    newest, last = find_input(store), max(coalesce(row.stopped, inf) for row in rows)
+    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REACTION_S
+    if has_status or not find_coverage(store).covers(last, REACTION_S):
+        return []
+    return _select_unasked(store, rows)
+
+
+def _was_tried_again(outage: Outage) -> bool:
+    """Return whether a service is still down after a clean stop although the cluster asked for its start."""
+    is_open_stop = (outage.role, outage.cause, outage.ended) == ("started", "stopped", None)
+    return is_open_stop and outage.form not in NO_SERVICES and outage.requested is not None
+
+
+def _select_unasked(store: Store, rows: Sequence[Outage]) -> list[Outage]:
+    """Return those that had to leave their node beside another member, or that went with a disabled resource."""
+    first = rows[0]
+    changes = (one for one in read_changes(store) if one.ts >= first.began - CHANGE_TO_STOP_S)
+    values = [value for change in changes for value in change.values]
+    if disabled := {one.owner for one in values if one.name == "target-role"}:
+        is_known = disabled <= {name for row in rows for name in (row.resource, row.parent)}  # else it may be a group
+        return [row for row in rows if is_known and disabled.isdisjoint((row.resource, row.parent))]
+    resting = {one.owner for one in values if one.name == "standby"}
+    others = (row.name for row in store.table("node") if row.name not in (first.source, *resting))
+    has_spare = any(away is None or away.rejoined for away in (find_absence(store, name, inf) for name in others))
+    had_to_leave = first.source in resting or find_shutdown(store, first.source, first.began) is not None
+    return [row for row in rows if row.source == first.source] if has_spare and had_to_leave else []

@@ -26,7 +26,7 @@ from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.fencing import agents
 from pcmklog.state.host.boots.unit_names import CONTROLLED, name_event_unit
-from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
+from pcmklog.state.resources.complaints import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store, once
 
 AGENT_RUN_S = 60.0  # how long before a failure the lines of its agent are searched

@@ -13,7 +13,7 @@ from pcmklog.common.windows import LEFT_DOWN_S, LOSS_TO_PLAN_S, REACTION_S, SAME
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.membership.link_losses import find_cut_off
+from pcmklog.state.membership.links import find_cut_off
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign

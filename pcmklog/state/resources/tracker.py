@@ -29,13 +29,12 @@ from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.onset import Onset
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.renames import Rename, list_renames
-from pcmklog.state.resources.first_roles import list_first_roles, list_taken_over
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation, Sighting
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import Run
 from pcmklog.state.resources.transitions import parse_move
-from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.state.resources.witnesses import list_first_roles, list_taken_over, read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 

@@ -15,7 +15,7 @@ from pcmklog.state.sequences.stack_detection import (
     identify_component,
     read_configured_stack,
 )
-from pcmklog.state.status.software import map_shown_releases, map_shown_stacks
+from pcmklog.state.status.status_facts import map_shown_releases, map_shown_stacks
 from pcmklog.store import Store
 
 PROFILE_KINDS = (

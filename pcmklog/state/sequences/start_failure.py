@@ -1,4 +1,4 @@
-"""A start of the cluster software that failed.  `failed_starts.py` and `failed_joins.py` find them."""
+"""A start of the cluster software that failed.  `failed_starts.py` finds them."""
 
 from enum import Enum, auto
 from math import inf

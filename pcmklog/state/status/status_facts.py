@@ -1,11 +1,14 @@
-"""What status output in the bundle says, for rules: facts with where and when they were so."""
+"""What status output in the bundle says: facts with their place and time, and the software that it identifies."""
 
 import re
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
+from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.store import Query, Store, once
+from pcmklog.words import version_key
 
 FACTS = Query(
     requires="snapshot_fact",
@@ -17,6 +20,26 @@ order by s.ts nulls last, s.id, f.line, f.name, f.node
 )
 DATED_EVENT = "select 1 as one from event where ts is not null limit 1"
 STATUS_ROUND_S = 600.0  # in which somebody runs a status command on one node after another
+
+# Remote and guest nodes have an `action`, and run no stack.
+STACKS = Query(
+    requires="snapshot_fact",
+    sql="""
+select coalesce(a.node, f.name) as node, s.stack
+from snapshot s join snapshot_fact f on f.snapshot = s.id left join node_alias a on a.host = f.name
+where s.stack is not null and f.subject = 'node' and f.action = ''
+order by s.local nulls first, s.id
+""",
+)
+RELEASES = Query(
+    requires="snapshot_fact",
+    sql="""
+select coalesce(a.node, s.dc) as node, s.version
+from snapshot s left join node_alias a on a.host = s.dc
+where s.dc is not null and s.version is not null
+order by s.local nulls first, s.id
+""",
+)
 
 
 class Stated(NamedTuple):
@@ -82,3 +105,17 @@ def group_by_snapshot(store: Store) -> list[list[Stated]]:
 def has_dated_logs(store: Store) -> bool:
     """Return whether the bundle has log lines with a time beside its status output."""
     return bool(store.rows(DATED_EVENT))
+
+
+@once
+def map_shown_stacks(store: Store) -> Mapping[str, str]:
+    """Return the stack of each node that Pacemaker's status lists, in Pacemaker's words."""
+    return {row.node: row.stack for row in store.rows(STACKS)}
+
+
+@once
+def map_shown_releases(store: Store) -> Mapping[str, str]:
+    """Return the release of each node that was shown as the DC; nothing if logs or packages tell of any release."""
+    if any(row.product == "pacemaker" for row in store.table("release")):
+        return {}
+    return {row.node: shorten_release(row.version) for row in store.rows(RELEASES) if version_key(row.version)}

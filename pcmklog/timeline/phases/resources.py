@@ -7,8 +7,7 @@ from pcmklog.common.windows import JOB_SEARCH_S, SAME_MOMENT_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.boots.unit_spans import pair_unit_changes
-from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.boots.units import pair_unit_changes, read_unit_changes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.operations import CHANGING_TASKS

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.rules.checks.setup import Setup
-from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.config.cluster_windows import find_token_ms
 from tests.support.logs import loaded
 
 LOG = "Nov  2 10:00:00 a corosync[7]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up\n"

@@ -3,8 +3,7 @@
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.state.host.actions.cron import parse_cron_runs
-from pcmklog.state.host.actions.jobs import list_unit_runs, read_job_runs
+from pcmklog.state.host.actions.jobs import list_unit_runs, parse_cron_runs, read_job_runs
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.search import Hit
 from tests.support.logs import loaded

@@ -9,7 +9,7 @@ from pcmklog.state.host.boots.unit_hosts import list_unit_hosts
 from pcmklog.state.host.boots.unit_names import KnownDescriptions, map_descriptions
 from pcmklog.state.host.boots.units import read_changes_of_units, read_unit_changes
 from pcmklog.state.resources.last_words import find_last_words
-from pcmklog.state.resources.outside.actions import find_outside_stop
+from pcmklog.state.resources.outside.units import find_outside_stop
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.diagnosis import line
 from tests.support.logs import loaded

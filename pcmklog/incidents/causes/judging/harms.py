@@ -36,7 +36,7 @@ from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
-from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss, find_link_return
+from pcmklog.state.membership.links import LinkLoss, find_link_loss, find_link_return
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs

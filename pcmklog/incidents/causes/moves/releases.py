@@ -26,10 +26,16 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.nodes.run_index import find_running_pacemaker
-from pcmklog.state.releases import actions, builds, compatibility
-from pcmklog.state.releases.actions import RELEASE_ACTION_S
+from pcmklog.state.releases import builds, compatibility
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
-from pcmklog.state.releases.gates import Refusal, find_refusal
+from pcmklog.state.releases.gates import (
+    RELEASE_ACTION_S,
+    Refusal,
+    find_cib_restore,
+    find_package_change,
+    find_refusal,
+    find_schema_upgrade,
+)
 from pcmklog.state.releases.installed import (
     PRODUCTS,
     Mismatch,
@@ -393,9 +399,9 @@ def _names_action(claim: AnyClaim) -> bool:
 def _list_cib_actions(store: Store, refusal: Refusal, at: float) -> Iterator[AnyClaim]:
     """Yield the restore of the CIB that a node refused, or the upgrade of the schema that its tools do not know."""
     gate = refusal.gate
-    if gate.compares == "schema" and (restore := actions.find_cib_restore(store, refusal.event.node, at)):
+    if gate.compares == "schema" and (restore := find_cib_restore(store, refusal.event.node, at)):
         yield cite_activity(restore, "cause", "inferred")
-    elif gate.cause == SCHEMA_CAUSE and (upgrade := actions.find_schema_upgrade(store, at)):
+    elif gate.cause == SCHEMA_CAUSE and (upgrade := find_schema_upgrade(store, at)):
         request, command = upgrade
         if command:
             yield cite_activity(command, "cause", "inferred")
@@ -411,12 +417,12 @@ def _list_version_changes(store: Store, refusal: Refusal, at: float) -> Iterator
     That change is part of the cause only if the bundle shows that the nodes then had different versions.
     """
     role: Role = "cause" if describe_releases(store, refusal) else "before"
-    if package := actions.find_package_change(store, refusal.gate.packages, at):
+    if package := find_package_change(store, refusal.gate.packages, at):
         yield cite_activity(package, role, "inferred")
         return
     for product in (one for one in PRODUCTS if one in refusal.gate.packages):
         changes = (find_release_change(store, row.name, at, product) for row in store.table("node"))
-        recent = [one for one in changes if one and one.startup.ts and at - one.startup.ts <= actions.RELEASE_ACTION_S]
+        recent = [one for one in changes if one and one.startup.ts and at - one.startup.ts <= RELEASE_ACTION_S]
         if recent:
             last = max(recent, key=lambda change: change.startup.ts or at)
             yield replace(cite_release_change(last, product), role=role)

@@ -18,7 +18,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.divergence.attempts import is_in_startup
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.membership.awaited import map_awaited_nodes
+from pcmklog.state.membership.isolation import map_awaited_nodes
 from pcmklog.state.membership.retired import RetiredNode
 from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals

@@ -32,7 +32,7 @@ from pcmklog.state.history.witnesses import list_job_changes, list_logged_change
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.filters.rules import ADDITIONS, ANY_ADDRESS, CLIENT_PORT, DROPS, IN, Edit, Packet, is_in_network
 from pcmklog.state.host.peers.peer_files import read_etc_files
-from pcmklog.state.membership.link_losses import LinkLoss
+from pcmklog.state.membership.links import LinkLoss
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, natural

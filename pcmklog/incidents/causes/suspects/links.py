@@ -20,14 +20,13 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
+from pcmklog.state.config.cluster_windows import compute_token_ms
 from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files
-from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution
-from pcmklog.state.membership.link_losses import STALLS, find_link_loss
-from pcmklog.state.membership.links import DOWN, DeadLink, list_dead_links
+from pcmklog.state.membership.links import DOWN, STALLS, DeadLink, find_link_loss, list_dead_links
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store

@@ -24,8 +24,7 @@ from pcmklog.state.host.commands.access import is_owners_only
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
-from pcmklog.state.host.commands.options import parse_call
-from pcmklog.state.host.commands.splitting import split_logged
+from pcmklog.state.host.commands.options import parse_call, split_logged
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Store

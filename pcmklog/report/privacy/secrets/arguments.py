@@ -11,7 +11,7 @@ from pcmklog.report.privacy.secrets import appearance, argument_roles
 from pcmklog.report.privacy.secrets.argument_roles import Argument, Role, list_arguments
 from pcmklog.report.privacy.secrets.known_values import ValueInContext
 from pcmklog.report.privacy.secrets.named_arguments import is_mixed_value, is_password_name
-from pcmklog.state.host.commands.splitting import split_logged, split_script
+from pcmklog.state.host.commands.options import split_logged, split_script
 from pcmklog.store import Store, once
 
 MAX_COMMAND_CHARS = 4000

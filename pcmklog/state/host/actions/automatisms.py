@@ -13,7 +13,7 @@ from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.actions.packages import read_package_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
-from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
+from pcmklog.state.host.logs.search import find_in_system_logs, select_system_chunks
 from pcmklog.store import Store
 
 ANNOUNCED_S = 10.0  # from a program's line to the stop that it announces

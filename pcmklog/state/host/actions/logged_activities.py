@@ -11,8 +11,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.logged import decode_audit_value
-from pcmklog.state.host.logs.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks
-from pcmklog.state.host.logs.search import Hit
+from pcmklog.state.host.logs.search import Hit, find_in_service_log, find_in_system_logs, select_system_chunks
 from pcmklog.state.host.logs.service_logs import select_service_logs
 from pcmklog.store import Store
 

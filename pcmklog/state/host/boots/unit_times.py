@@ -12,9 +12,8 @@ from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
 from pcmklog.state.host.boots.starting_units import find_start_range
 from pcmklog.state.host.boots.unit_order import PACEMAKER, get_unit_order
-from pcmklog.state.host.boots.unit_spans import RUN, pair_unit_changes
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, UnitText, survey_units
-from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.boots.units import RUN, pair_unit_changes, read_unit_changes
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 

@@ -26,6 +26,7 @@ from pcmklog.state.host.boots.unit_names import (
     map_unit_names,
     parse_label,
 )
+from pcmklog.state.spans import OperationSpan, Outcome
 from pcmklog.store import Query, Row, Store, once
 
 Action = Literal["starting", "started", "finished", "stopping", "stopped", "failed", "reloading", "deactivated"]
@@ -89,6 +90,10 @@ select distinct rtrim(coalesce(fields->>'target', (fields->>'description')[8:]),
 where kind = 'systemd.target_reached' or kind = 'unit.stopped' and starts_with(fields->>'description', 'target ')
 """,
 )
+
+TASKS = {"starting": "start", "started": "start", "finished": "start", "stopping": "stop", "stopped": "stop"}
+RUN = "run"
+"""The task of a unit that failed while no start or stop was under way."""
 
 
 class UnitChange(NamedTuple):
@@ -224,3 +229,28 @@ def _is_listed(change: UnitChange, group: str) -> bool:
 def _compile_patterns(group: str, key: str) -> re.Pattern[str]:
     patterns = packaged.table("pcmklog.state.host.boots", "base_units.toml")[group][key]
     return re.compile("|".join(map(translate, patterns)), re.IGNORECASE)
+
+
+def pair_unit_changes(changes: Iterable[UnitChange]) -> Iterator[OperationSpan]:
+    """Yield the starts, stops and failures of units.  A job whose result is not logged has no end."""
+    begun: dict[tuple[str, str], UnitChange] = {}
+    for change in changes:
+        if change.action not in TASKS and change.action != "failed":
+            continue
+        first = begun.pop((change.node, change.name), None)
+        is_begin = change.action in ("starting", "stopping")
+        is_result = not is_begin and (first is None or TASKS.get(change.action) in (None, TASKS[first.action]))
+        if first and not is_result:  # the job was replaced, or the node was reset
+            yield _make_unfinished(first)
+            first = None
+        if is_begin:
+            begun[change.node, change.name] = change
+            continue
+        task, began = TASKS.get((first or change).action, RUN), first.ts if first else None
+        outcome: Outcome = "failed" if change.action == "failed" else "ok"
+        yield OperationSpan("unit", change.name, task, change.node, began, change.ts, outcome, change.proof)
+    yield from map(_make_unfinished, begun.values())
+
+
+def _make_unfinished(begin: UnitChange) -> OperationSpan:
+    return OperationSpan("unit", begin.name, TASKS[begin.action], begin.node, begin.ts, None, None, begin.proof)

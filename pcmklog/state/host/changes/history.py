@@ -21,7 +21,7 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.scripts import add_command
-from pcmklog.state.host.commands.splitting import split_script
+from pcmklog.state.host.commands.options import split_script
 from pcmklog.state.host.logs.search import Hit
 from pcmklog.store import Row, Store
 

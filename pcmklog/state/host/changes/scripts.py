@@ -13,8 +13,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.effects import MAX_DEPTH, SHELLS, VARIABLE, list_script_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
-from pcmklog.state.host.commands.options import parse_call
-from pcmklog.state.host.commands.splitting import split_script
+from pcmklog.state.host.commands.options import parse_call, split_script
 
 KEYWORDS = frozenset(("if", "then", "elif", "else", "while", "until", "do", "!", "{", "time", "command"))
 WRAPPERS = frozenset(("sudo", "env", "nohup", "exec", "nice", "ionice"))

@@ -1,4 +1,4 @@
-"""Find the output of a command on a node, whichever collector saved it.
+"""Find the output of a command on a node, or the copy of one of its files, whichever collector saved it.
 
 sos names a file after the command, with `_` for blanks and `.` for slashes, and appends `.tailed` if it kept only the
 end.  The sections of supportconfig get such names when they are read.  crm_report and `crm report` write several
@@ -9,7 +9,7 @@ crmsh/report/collect.py.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
@@ -28,6 +28,12 @@ MAX_LINE_LENGTH = 2000
 LONG_LOG_BYTES = 1 << 18
 
 NumberedLines = list[tuple[Line, str]]
+
+STORED = compile_lazily(r"(?:^|[/!])((?:etc|usr|opt|srv|var/spool/cron)/[^!]+)$")
+"""Files that somebody put on a node, unlike logs, state and the output of commands."""
+NO_SETTING = compile_lazily(
+    r"/logs?/|[._]log(?:[.-]\w+)*$|/\.?[^/]*(?:\.lock|\.cache|\.pid|~|-)$|/(?:sos_commands|crm_report)/"
+)
 
 
 class CommandOutput(NamedTuple):
@@ -90,3 +96,13 @@ def _list_stored_texts(store: Store) -> list[Row]:
 def _read_head(store: Store, source: Row) -> bytes:
     chunk = get_chunks(store, source.id)[0]
     return read_chunk_text(store.frames, chunk)
+
+
+@once
+def map_node_files(store: Store) -> Mapping[str, Mapping[str, Row]]:
+    """Return the source of each file by its path and its node."""
+    copies: dict[str, dict[str, Row]] = {}
+    for row in store.find_sources(STORED):
+        if row.node and row.role != "log" and (found := STORED.search(row.path)) and not NO_SETTING.search(found[1]):
+            copies.setdefault(f"/{found[1]}", {}).setdefault(row.node, row)
+    return copies

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.boots.unit_states import map_unit_states
-from pcmklog.state.host.collected.node_files import map_node_files
+from pcmklog.state.host.collected.outputs import map_node_files
 from pcmklog.store import Store
 from pcmklog.words import count_common_start
 

@@ -7,8 +7,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.history.change import is_within
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.collected.file_times import LISTING, parse_listing
-from pcmklog.state.host.collected.node_files import STORED
-from pcmklog.state.host.collected.outputs import read_node_outputs
+from pcmklog.state.host.collected.outputs import STORED, read_node_outputs
 from pcmklog.store import Store
 
 LISTED_LINK = compile_lazily(

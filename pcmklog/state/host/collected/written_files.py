@@ -6,7 +6,7 @@ from typing import NamedTuple
 from pcmklog.model import Line
 from pcmklog.state.host.collected.collection import is_section
 from pcmklog.state.host.collected.file_times import read_file_times
-from pcmklog.state.host.collected.node_files import NO_SETTING, map_node_files
+from pcmklog.state.host.collected.outputs import NO_SETTING, map_node_files
 from pcmklog.state.host.peers.peer_files import OWN_FILE
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once

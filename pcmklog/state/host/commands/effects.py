@@ -18,8 +18,7 @@ from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
 from pcmklog.state.host.commands.operands import SELECTORS, TESTS
-from pcmklog.state.host.commands.options import Call, parse_call
-from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
+from pcmklog.state.host.commands.options import Call, decode_logged, parse_call, split_logged, split_script
 from pcmklog.state.host.commands.substitutions import read_sed_texts
 
 ON_SHARED_FILES = (

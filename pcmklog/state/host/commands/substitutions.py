@@ -7,8 +7,7 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import mentions_secret
 from pcmklog.state.history.change import ANY
-from pcmklog.state.host.commands.options import Call, parse_call
-from pcmklog.state.host.commands.splitting import split_logged
+from pcmklog.state.host.commands.options import Call, parse_call, split_logged
 
 SCRIPT = compile_lazily(
     r"(?P<address>/\^(?P<first>\w+)/|/[^/]+/|[\d,$]+)?s(?P<mark>[/|#,@!%])"

@@ -2,18 +2,22 @@
 
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
+from math import inf
 from operator import attrgetter
 
 from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.database.once import once_per_arguments
-from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
+from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.ingest.files.excerpts import is_short_copy, may_be_unordered
+from pcmklog.ingest.shapes.records import Record, split_after_timestamp, split_cut_header, split_known_header
+from pcmklog.ingest.time.node_clock import NodeClock, get_clock
 from pcmklog.model import Line
 from pcmklog.parsers import clean_block
-from pcmklog.state.host.logs.copied_services import map_copied_service_lines
+from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import read_system_logs, sift_system_logs
-from pcmklog.store import Store, once
+from pcmklog.store import Row, Store, once
 
 __all__ = ["LogLine", "add_earlier_lines", "read_line_at", "read_lines"]
 
@@ -122,3 +126,35 @@ def _drop_copies(lines: Iterable[LogLine]) -> Iterator[LogLine]:
         if earlier is None or earlier.file == line.file or line.ts - earlier.ts > COPY_DELAY_S:
             seen[key] = line
             yield line
+
+
+def find_log_span(store: Store, first: float | None, last: float | None) -> tuple[float | None, float | None]:
+    """Return the range, given the earliest and the latest time that the scanner found.
+
+    The scanner reads the time of only some lines. In copied text, any other line may be earlier or later.
+    Lines from the log of a service do not count, because they show nothing of the cluster.
+    """
+    if first is None or last is None or not may_be_unordered(store):
+        return first, last
+    copied = map_copied_service_lines(store)
+    times = [line.ts for line in read_system_logs(store, None, -inf, inf, MAX_PASTE_LINES) if line.proof not in copied]
+    return min([first, *times]), max([last, *times])
+
+
+@once
+def map_copied_service_lines(store: Store) -> dict[Line, LogLine]:
+    """Return these lines of a short input by their place. They have their own time and program, but no node."""
+    logs = [source for source in store.sources if source.role == "log" and source.same_as is None]
+    if not (logs and is_short_copy(store)):
+        return {}
+    files = [(source, get_clock(store, source.node)) for source in logs]
+    files += [(log.source, log.clock) for log in find_service_logs(store)]
+    return {line.proof: line for source, clock in files for line in _read_service_lines(store, source, clock)}
+
+
+def _read_service_lines(store: Store, source: Row, clock: NodeClock) -> Iterator[LogLine]:
+    for line in store.whole_lines(source.id):
+        service_line = read_service_line(line.text)
+        if service_line and (timestamp := clock.find_timestamp(service_line.text)):
+            record = split_after_timestamp(service_line.text, timestamp, service_line.software.name)
+            yield LogLine(clock.place(timestamp), None, source.path, Line(source.id, line.first), *record)

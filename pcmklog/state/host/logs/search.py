@@ -14,11 +14,21 @@ from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.command_lines import KnownLines
 from pcmklog.ingest.files.markers import Marker, find_offsets
 from pcmklog.ingest.scanner.matcher import Matcher
+from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, is_usual, unpack_chunk, unpack_records
+from pcmklog.ingest.time.raw_lines import (
+    FEW_PARTS,
+    ChunkLines,
+    cut_parts,
+    find_chunks,
+    is_usual,
+    unpack_chunk,
+    unpack_records,
+)
 from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.sorting import STAMPED
+from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog
 from pcmklog.store import Row, Store, once
 
 MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
@@ -26,6 +36,9 @@ REPEATED_S = 1800  # the least slack of a chunk in a time that daylight saving r
 AUTOMATON_BYTES = 1 << 20  # of the text times the number of marks, from which an automaton is worth building
 
 _build_finder = lru_cache(16)(Matcher)
+
+MAX_CHUNKS = 32  # of about a megabyte: so much of each file is searched
+Marks = tuple[bytes, ...]
 
 
 class Hit(NamedTuple):
@@ -131,3 +144,40 @@ def find_marks(marks: Sequence[bytes], text: bytes) -> list[int]:
         return sorted(place for mark in marks for place in find_offsets(text, mark))
     numbers, ends = _build_finder(tuple(marks)).find_hits(text)
     return sorted((ends - np.array([*map(len, marks)])[numbers]).tolist())
+
+
+def select_system_chunks(
+    store: Store, since: float, until: float, nodes: Sequence[str] = (), most: int = MAX_CHUNKS
+) -> list[Row]:
+    """Return the chunks of a time range in syslog and the journal; of each file the last `most`, or with 0 all."""
+    chunks = (
+        one for one in find_chunks(store, since, until, nodes) if not (one.format or "").startswith(DAEMON_FORMATS)
+    )
+    return [chunk for own in group_rows(chunks, "source").values() for chunk in own[-most:]]
+
+
+def find_in_system_logs(store: Store, chunks: Sequence[Row], marks: Marks) -> Iterator[Hit]:
+    """Yield the lines of these chunks that have one of the marks."""
+    known = _get_cache(store)
+    for chunk in chunks:
+        if (chunk.place, marks) not in known:
+            known[chunk.place, marks] = [*search_system_logs(store, [chunk], marks)]
+        yield from known[chunk.place, marks]
+
+
+def find_in_service_log(
+    store: Store, log: ServiceLog, span: tuple[float, float], marks: Marks, most: int = MAX_CHUNKS
+) -> Iterator[Hit]:
+    """Yield the lines that have one of the marks, from the last `most` chunks that a log has of a time range."""
+    pages, known = log.find_pages(store, *span), _get_cache(store)
+    first, last = pages.start * PAGE_LINES, pages.stop * PAGE_LINES
+    inside = [one for one in get_chunks(store, log.source.id) if first - one.lines < one.first_line <= last]
+    for chunk in inside[-most:]:
+        if (chunk.place, marks) not in known:
+            known[chunk.place, marks] = [*search_text(store, log.source, [chunk], marks)]
+        yield from known[chunk.place, marks]
+
+
+@once
+def _get_cache(_store: Store) -> dict[tuple[int, Marks], list[Hit]]:
+    return {}

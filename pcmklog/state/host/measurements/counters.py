@@ -12,7 +12,7 @@ from pcmklog.common.times import unknown_first
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_interface_errors
-from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.config.cluster_windows import find_token_ms
 from pcmklog.state.host.boots.machine_history import read_journal_boots, read_machine_history
 from pcmklog.state.host.collected.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
 from pcmklog.state.host.measurements.measurement import Measurement

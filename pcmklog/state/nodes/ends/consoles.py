@@ -1,22 +1,29 @@
-"""Tie a kernel's last words on its console or in a crash dump to a loss of that node.
+"""Find a kernel's last words on its console or in a crash dump, and relate them to a loss of that node.
 
 A console is kept over many boots, and its lines count seconds since the boot.  So a line belongs to the loss that came
 that long after a boot.
 """
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event
-from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.onset import Onset
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 
 UPTIME = compile_lazily(r"\[ *(\d{1,9}\.\d+)\]")
 DRIFT = 0.001  # of the kernel's counter, which no time server corrects
+
+DUMP = compile_lazily(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")
+# The folder is named after the local time: `127.0.0.1-2024-03-01-02:00:00` (kexec-tools), `2024-03-01-02-00`
+# (kdump of SUSE), `202403010200` (kdump-tools of Debian).
+FOLDER_TIME = compile_lazily(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_]?(\d\d)(?:[-:_](\d\d))?/[^/]+$")
 
 
 class Placement(NamedTuple):
@@ -58,3 +65,19 @@ def date_panics(store: Store, node: str, onsets: Sequence[Onset]) -> Iterator[fl
 def _may_be_fencing(store: Store, node: str, panic: Event) -> bool:
     """Return whether a fence device or sbd may have crashed the node because it was already silent."""
     return "NMI" in panic.text or ("sysrq" in panic.text and "sbd" in load_event_times(store)[node].roles)
+
+
+@once
+def find_crash_dumps(store: Store) -> dict[int, float | None]:
+    """Return the time of each dump by the id of its source; None where the name of its folder has none."""
+    sources = store.find_sources(DUMP)
+    zones = LocalTimes(store).nodes if sources else {}
+    times: dict[int, float | None] = dict.fromkeys(source.id for source in sources)
+    for source in sources:
+        if found := FOLDER_TIME.search(source.path):
+            known = zones.get(source.node)
+            zone = make_zone(known.zone, known.east) if known else UTC
+            year, month, day, hour, minute, second = map(int, found.groups("0"))
+            with suppress(ValueError):  # digits that are no date
+                times[source.id] = datetime(year, month, day, hour, minute, second, tzinfo=zone).timestamp()
+    return times

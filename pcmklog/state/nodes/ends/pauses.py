@@ -13,7 +13,7 @@ from pcmklog.common.windows import BASELINE_S, BURST_GAP_S, PEER_DISCOVERY_S, SA
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import DatedEvent, Event
 from pcmklog.parsers import daemons
-from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.config.cluster_windows import find_token_ms
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store

@@ -11,8 +11,7 @@ from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.resources.outside.actions import find_outside_start
-from pcmklog.state.resources.outside.units import map_units
+from pcmklog.state.resources.outside.units import find_outside_start, map_units
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import index_services
 from pcmklog.state.sequences.coverage import find_coverage

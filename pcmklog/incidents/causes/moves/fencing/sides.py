@@ -10,8 +10,7 @@ from pcmklog.incidents.causes.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import observe
-from pcmklog.state.fencing.episodes import ON_REQUEST, list_fencing_episodes
-from pcmklog.state.fencing.races import find_logged_delay, list_randomly_delayed
+from pcmklog.state.fencing.episodes import ON_REQUEST, find_logged_delay, list_fencing_episodes, list_randomly_delayed
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
