@@ -16,7 +16,7 @@ import typer
 
 from pcmklog.cli import brief, commands, settings
 from pcmklog.cli import words as other_words
-from pcmklog.cli.app import FAILED, app, get_signal_exit_status, handle_stop_signal, print_error
+from pcmklog.cli.app import FAILED, FINE, app, get_signal_exit_status, handle_stop_signal, print_error
 from pcmklog.cli.terminal import reopen_closed_streams
 from pcmklog.model import PcmklogError
 
@@ -103,7 +103,7 @@ def main() -> None:
         status = known.main(
             arguments, "pcmklog", standalone_mode=False, default_map=settings.parse_defaults(known, said)
         )
-        status = status if words else FAILED
+        status = (status or FINE) if words else FAILED
     except PcmklogError as error:
         status = print_error(str(error))
     except typer.TyperException as error:

@@ -1,19 +1,29 @@
 """What all commands share: the application of typer, exit statuses, errors as sentences, and the options of reading."""
 
+import inspect
 import resource
 import sys
 import tempfile
 import time
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
+from functools import wraps
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, NoReturn
 
 import typer
 
 from pcmklog import __version__
-from pcmklog.cli.arguments import BriefTyper, ProgramGroup
-from pcmklog.cli.options import FilterOptions, NodeRangeOptions, ReadOptions, TimeRangeOptions
+from pcmklog.cli.brief import BriefCommand, ProgramGroup
+from pcmklog.cli.options import (
+    Command,
+    DebugOption,
+    FilterOptions,
+    NodeRangeOptions,
+    ReadOptions,
+    TimeRangeOptions,
+    expand_option_groups,
+)
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import Given, PcmklogError, interrupted
@@ -40,7 +50,29 @@ COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}
 
-app = BriefTyper(name="pcmklog", cls=ProgramGroup, context_settings=HELP, **COMPLETED)
+
+class CommandSet(typer.Typer):
+    """A typer application whose commands have a short help, groups of options, `--debug`, and errors as sentences."""
+
+    def command(self, name: str | None = None, *, is_plain: bool = False, **options: Any) -> Callable[..., Any]:
+        """Declare the decorated function as a command.  If it `is_plain`, it gets only the short help."""
+        declare = super().command(name, cls=BriefCommand, **options)
+        return declare if is_plain else lambda command: declare(_add_error_reports(expand_option_groups(command)))
+
+
+def _add_error_reports(command: Command) -> Command:
+    @wraps(command)
+    def run(*, debug: bool, **values: Any) -> Any:
+        with report_errors(debug=debug):
+            return command(**values)
+
+    option = inspect.Parameter("debug", inspect.Parameter.KEYWORD_ONLY, default=False, annotation=DebugOption)
+    parameters = inspect.signature(command).parameters.values()
+    run.__signature__ = inspect.Signature([*parameters, option])  # type: ignore[attr-defined]
+    return run
+
+
+app = CommandSet(name="pcmklog", cls=ProgramGroup, context_settings=HELP, **COMPLETED)
 
 
 class HandledKeyboardInterrupt(KeyboardInterrupt):
@@ -156,6 +188,11 @@ def prepare_analysis(
 
         if not is_saved_database(unsaved[0]):
             hints.callback(lambda: None if cache and cache.has_kept else say(DATABASE_HINT))
+
+
+def release_analysis() -> None:
+    """Close the map and the cache that `prepare_analysis` has opened, before the command ends."""
+    _until_command_ends.close()
 
 
 def warn_of_kept_cluster(name: str) -> None:

@@ -5,6 +5,7 @@ from copy import copy
 from typing import Any
 
 import typer
+from typer.core import TyperCommand, TyperGroup
 
 ALL = "--help-all"
 RARE = frozenset(
@@ -99,3 +100,23 @@ def _show(ctx: typer.Context, _parameter: object, wanted: bool) -> None:  # noqa
         ctx.meta[ALL] = True
         typer.echo(ctx.get_help())
         ctx.exit()
+
+
+class BriefCommand(BriefHelpMixin, TyperCommand):
+    """A typer command with a short help."""
+
+
+class BriefGroup(BriefHelpMixin, TyperGroup):
+    """A typer group of commands with a short help."""
+
+
+class ProgramGroup(BriefGroup):
+    """The group of the program's own commands."""
+
+    def format_commands(self, ctx: Any, formatter: Any) -> None:  # noqa: ARG002 - typer passes it
+        """Write the program's commands by group; the group has a column, since headings would not fit on a screen."""
+        formatter.write("\n")
+        for group, names in GROUPS.items():
+            for name in names:
+                summary = self.commands[name].get_short_help_str(limit=80)
+                formatter.write(f"{group if name == names[0] else '':13}{name:12}{summary}\n")

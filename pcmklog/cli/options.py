@@ -129,10 +129,9 @@ class ReadOptions:
         Path | None, typer.Option("--map", metavar="FILE", help="Save the pseudonyms in FILE, and reuse them.")
     ] = None
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Hide the progress bar and the summary.")] = False
-    debug: DebugOption = False
 
 
-SHARED = frozenset({*(each.name for each in fields(ReadOptions)), "color"})
+SHARED = frozenset({*(each.name for each in fields(ReadOptions)), "color", "debug"})
 """Parameters that mean the same for every command."""
 
 
@@ -193,7 +192,7 @@ class FilterOptions(NodeRangeOptions):
 
 
 def expand_option_groups(command: Command) -> Command:
-    """Decorate a command so that typer sees the fields of each dataclass parameter as separate options."""
+    """Wrap a command so that typer sees the fields of each dataclass parameter as separate options."""
     hints = get_type_hints(command, include_extras=True)
     groups = {name: hint for name, hint in hints.items() if isinstance(hint, type) and is_dataclass(hint)}
 

@@ -14,7 +14,6 @@ from pcmklog.cli.app import (
     app,
     build_time_selection,
     prepare_analysis,
-    report_errors,
     save_name_map,
 )
 from pcmklog.cli.exit_status import get_exit_status, warn_if_incomplete
@@ -26,7 +25,6 @@ from pcmklog.cli.options import (
     ReadOptions,
     TimeRangeOptions,
     check_output,
-    expand_option_groups,
 )
 from pcmklog.cli.outputs import is_analysed, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
@@ -67,7 +65,6 @@ class ReportFormat(StrEnum):
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def analyze(  # noqa: PLR0913 - one parameter an option
     bundles: BundleArgument = [],  # noqa: B006 - typer copies it
     *,
@@ -116,72 +113,69 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     one cluster, up to 1,000,000 files and 256 GiB unpacked. TIME is, for example, 10:56 or -2h.
     Exit status: 0 for no errors, 1 for errors, 2 if the analysis is incomplete.
     """
-    with report_errors(debug=reading.debug):
-        bundles, window, names = parse_arguments(bundles, window) if bundles else (bundles, window, [])
-        if names:
-            command = join(["pcmklog", "whois", str(bundles[0]), names[0]])
-            raise PcmklogError(f"{names[0]} does not exist; if it is a name in the logs, ask `{command}`.")
-        bundles = [LOCAL, *bundles] if local else bundles
-        if not bundles:
-            raise PcmklogError(NOTHING)
-        to_stdout = str(output) == "-"
-        chosen = [*dict.fromkeys(formats)] or (
-            [ReportFormat.TEXT] if to_stdout else [ReportFormat.HTML, ReportFormat.JSON]
-        )
-        is_one_story = incident or service or window.around
-        chosen += [ReportFormat.POSTMORTEM] if is_one_story and not (formats or to_stdout) else []
-        chosen += [ReportFormat.HTML] if show and ReportFormat.HTML not in chosen else []
-        check_output(chosen, to_stdout=to_stdout, show=show)
-        from pcmklog.analyze import make_redactor
-        from pcmklog.cli.report_files import require_writable_folder
-        from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
+    bundles, window, names = parse_arguments(bundles, window) if bundles else (bundles, window, [])
+    if names:
+        command = join(["pcmklog", "whois", str(bundles[0]), names[0]])
+        raise PcmklogError(f"{names[0]} does not exist; if it is a name in the logs, ask `{command}`.")
+    bundles = [LOCAL, *bundles] if local else bundles
+    if not bundles:
+        raise PcmklogError(NOTHING)
+    to_stdout = str(output) == "-"
+    chosen = [*dict.fromkeys(formats)] or ([ReportFormat.TEXT] if to_stdout else [ReportFormat.HTML, ReportFormat.JSON])
+    is_one_story = incident or service or window.around
+    chosen += [ReportFormat.POSTMORTEM] if is_one_story and not (formats or to_stdout) else []
+    chosen += [ReportFormat.HTML] if show and ReportFormat.HTML not in chosen else []
+    check_output(chosen, to_stdout=to_stdout, show=show)
+    from pcmklog.analyze import make_redactor
+    from pcmklog.cli.report_files import require_writable_folder
+    from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
 
-        if output and not to_stdout:
-            require_writable_folder(output)
+    if output and not to_stdout:
+        require_writable_folder(output)
 
-        writer = _make_report_writer(bundles, notes, baseline, reading)
-        of_notes = _choose_note_options(notes, bundles, reading)
-        without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
-        plan = ReportPlan(
-            chosen,
-            reading,
-            has_summary=not (to_stdout or reading.quiet or CLOSED),
-            application_lines=not no_application_lines,
-            has_asked_for_json=ReportFormat.JSON in formats,
+    writer = _make_report_writer(bundles, notes, baseline, reading)
+    of_notes = _choose_note_options(notes, bundles, reading)
+    without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
+    plan = ReportPlan(
+        chosen,
+        reading,
+        has_summary=not (to_stdout or reading.quiet or CLOSED),
+        application_lines=not no_application_lines,
+        has_asked_for_json=ReportFormat.JSON in formats,
+    )
+    with prepare_analysis(without_map, () if database else bundles, plan.outputs) as options:
+        options.update(of_notes)
+        options |= {
+            "select": select,
+            "ignore": ignore,
+            "database": database,
+            "window": build_time_selection(window),
+        }
+        options |= {"baseline": baseline, "incident": incident, "service": service}
+        done = examine_for_plan(bundles, options, plan)
+        writer.identify(done.store)
+        clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
+        report, finish_reports = assemble_reports(done, clean, plan)
+    print_warnings(report, local=local)
+    if plan.has_summary:  # first, so that it is there whatever becomes of the reports
+        write_stdout(f"{render_summary(report, color).rstrip()}\n")
+    report, json_report = finish_reports()
+    if ReportFormat.HTML in chosen or json_report:
+        save_name_map(reading, options["redact"])
+    done.store.close()  # rendering reuses its memory
+    del done, clean, finish_reports
+    if to_stdout:
+        print_report(report, chosen[0], color)
+    else:
+        stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
+        inputs = list_input_paths([*bundles, baseline, database, notes], reading)
+        written = save_reports(
+            report, chosen, (output or REPORTS) / stem, inputs, writer, reading, json_report=json_report
         )
-        with prepare_analysis(without_map, () if database else bundles, plan.outputs) as options:
-            options.update(of_notes)
-            options |= {
-                "select": select,
-                "ignore": ignore,
-                "database": database,
-                "window": build_time_selection(window),
-            }
-            options |= {"baseline": baseline, "incident": incident, "service": service}
-            done = examine_for_plan(bundles, options, plan)
-            writer.identify(done.store)
-            clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
-            report, finish_reports = assemble_reports(done, clean, plan)
-        print_warnings(report, local=local)
-        if plan.has_summary:  # first, so that it is there whatever becomes of the reports
-            write_stdout(f"{render_summary(report, color).rstrip()}\n")
-        report, json_report = finish_reports()
-        if ReportFormat.HTML in chosen or json_report:
-            save_name_map(reading, options["redact"])
-        done.store.close()  # rendering reuses its memory
-        del done, clean, finish_reports
-        if to_stdout:
-            print_report(report, chosen[0], color)
-        else:
-            stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
-            inputs = list_input_paths([*bundles, baseline, database, notes], reading)
-            written = save_reports(
-                report, chosen, (output or REPORTS) / stem, inputs, writer, reading, json_report=json_report
-            )
-            if show:
-                open_page(written[chosen.index(ReportFormat.HTML)])
-        warn_if_incomplete(report)
-        return choose_exit_status(report)
+        if show:
+            open_page(written[chosen.index(ReportFormat.HTML)])
+    warn_if_incomplete(report)
+    return choose_exit_status(report)
 
 
 def choose_exit_status(report: Report) -> int:

@@ -20,7 +20,6 @@ from pcmklog.cli.app import (
     prepare_analysis,
     print_error,
     print_remark,
-    report_errors,
 )
 from pcmklog.cli.commands.analyze import (
     REPORTS,
@@ -40,7 +39,6 @@ from pcmklog.cli.options import (
     IncidentRangeOptions,
     ReadOptions,
     check_output,
-    expand_option_groups,
 )
 from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, write_stdout
@@ -106,7 +104,6 @@ class AnswerOptions:
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def ask(
     context: typer.Context,
     words: Annotated[list[str], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
@@ -126,51 +123,50 @@ def ask(
     Exit status: 0 if no errors were found, 1 if there were errors in the cluster, 2 if the analysis failed or the model
     did not answer.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog import analyze, pipeline
-        from pcmklog.cli.model_prompt import PromptRequest, build_prompt
-        from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
-        from pcmklog.query.evidence.text import SIZE
-        from pcmklog.query.notes.dialogue import Dialogue
+    from pcmklog import analyze, pipeline
+    from pcmklog.cli.model_prompt import PromptRequest, build_prompt
+    from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
+    from pcmklog.query.evidence.text import SIZE
+    from pcmklog.query.notes.dialogue import Dialogue
 
-        words, question = split_question(words)
-        bundles, window, names = parse_arguments(words, window)
-        _check_options(names, model, writing, reading)
-        wanted = build_time_selection(window)
-        request = PromptRequest(
-            question, next(iter(names), None), wanted, model.size or SIZE, not writing.no_application_lines
-        )
-        plan = ReportPlan(
-            writing.list_formats(),
-            replace(reading, jobs=1),  # the page is made without helper processes
-            has_summary=not (writing.to_stdout or reading.quiet or CLOSED),
-            application_lines=not writing.no_application_lines,
-            has_asked_for_json=ReportFormat.JSON in writing.formats,
-        )
-        for_model = replace(reading, redact=not model.real_names, show_secrets=False)
-        with prepare_analysis(for_model, bundles, plan.outputs) as options:
-            done, standins = pipeline.explain(examine_for_plan(bundles, options, plan)), options["redact"]
-            prompt = build_prompt(done, standins, request)
-        if model.dry_run:
-            write_stdout(prompt.text)
-            _print_disclosures(prompt.disclosures)
-            return FINE
-        answer = None
-        try:
-            command = _choose_command(context, model, bundles)
-            ours, _ = pipeline.assemble_in_steps(done, None, stories=False)
-            dialogue = Dialogue(done, ours, standins, prompt.heading, command.program)
-            _print_disclosures(prompt.disclosures)
-            answer = _ask_model(dialogue, command, prompt.text, quiet=reading.quiet)
-        except PcmklogError as error:
-            print_error(str(error))
-        done = done._replace(notes=answer.sections if answer else ())
-        clean = analyze.make_redactor(done, secrets=reading.show_secrets, redact=standins if reading.redact else None)
-        _, finish_reports = assemble_reports(done, clean, plan)
-        report, json_report = finish_reports()
-        done.store.close()
-        _write_results(report, json_report, answer, bundles, writing, reading)
-        return choose_exit_status(report) if answer else FAILED
+    words, question = split_question(words)
+    bundles, window, names = parse_arguments(words, window)
+    _check_options(names, model, writing, reading)
+    wanted = build_time_selection(window)
+    request = PromptRequest(
+        question, next(iter(names), None), wanted, model.size or SIZE, not writing.no_application_lines
+    )
+    plan = ReportPlan(
+        writing.list_formats(),
+        replace(reading, jobs=1),  # the page is made without helper processes
+        has_summary=not (writing.to_stdout or reading.quiet or CLOSED),
+        application_lines=not writing.no_application_lines,
+        has_asked_for_json=ReportFormat.JSON in writing.formats,
+    )
+    for_model = replace(reading, redact=not model.real_names, show_secrets=False)
+    with prepare_analysis(for_model, bundles, plan.outputs) as options:
+        done, standins = pipeline.explain(examine_for_plan(bundles, options, plan)), options["redact"]
+        prompt = build_prompt(done, standins, request)
+    if model.dry_run:
+        write_stdout(prompt.text)
+        _print_disclosures(prompt.disclosures)
+        return FINE
+    answer = None
+    try:
+        command = _choose_command(context, model, bundles)
+        ours, _ = pipeline.assemble_in_steps(done, None, stories=False)
+        dialogue = Dialogue(done, ours, standins, prompt.heading, command.program)
+        _print_disclosures(prompt.disclosures)
+        answer = _ask_model(dialogue, command, prompt.text, quiet=reading.quiet)
+    except PcmklogError as error:
+        print_error(str(error))
+    done = done._replace(notes=answer.sections if answer else ())
+    clean = analyze.make_redactor(done, secrets=reading.show_secrets, redact=standins if reading.redact else None)
+    _, finish_reports = assemble_reports(done, clean, plan)
+    report, json_report = finish_reports()
+    done.store.close()
+    _write_results(report, json_report, answer, bundles, writing, reading)
+    return choose_exit_status(report) if answer else FAILED
 
 
 def split_question(words: Sequence[str]) -> tuple[list[str], str]:

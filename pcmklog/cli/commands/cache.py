@@ -6,8 +6,7 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, report_errors
-from pcmklog.cli.options import DebugOption
+from pcmklog.cli.app import app
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import PcmklogError
 
@@ -22,9 +21,7 @@ class Action(StrEnum):
 @app.command()
 def cache(
     action: Annotated[Action, typer.Argument(metavar="[list|clear]", hidden=True)] = Action.LIST,
-    *,
-    debug: DebugOption = False,
-) -> int:
+) -> None:
     """List or clear the cached bundles.
 
     pcmklog caches the logs of a bundle so that later commands run faster. The cached logs still contain their
@@ -36,31 +33,29 @@ def cache(
 
     Exit status: 0 on success, 2 if a cached file cannot be deleted.
     """
-    with report_errors(debug=debug):
-        from pcmklog.query.cache.folder import list_entries, list_remains, open_folder, remove_entry
-        from pcmklog.report.wording import flatten_text, format_count
+    from pcmklog.query.cache.folder import list_entries, list_remains, open_folder, remove_entry
+    from pcmklog.report.wording import flatten_text, format_count
 
-        folder = open_folder()
-        entries, remains = (list_entries(folder), list_remains(folder)) if folder else ([], [])
-        if not (entries or remains):
-            write_stdout("No bundle is cached.\n")
-            return FINE
-        megabytes = sum(entry.size for entry in entries) / 1e6
-        parts = [f"{format_count(len(entries), 'bundle')}, {megabytes:.1f} MB,"] if entries else []
-        parts += [f"the logs of {format_count(len(remains), 'unfinished run')}"] if remains else []
-        total = f"{' and '.join(parts)} in {folder}"
-        if action is Action.CLEAR:
-            paths = [*(entry.path for entry in entries), *remains]
-            for path in paths:
-                remove_entry(path)
-            if left := next((path for path in paths if path.exists()), None):
-                raise PcmklogError(f"{left} cannot be deleted.")
-            write_stdout(f"Deleted {total}\n")
-            return FINE
-        if entries:
-            write_stdout(f"{'last used':16}  {'MB':>7}  bundle\n")
-        for entry in entries:
-            used, inputs = time.strftime("%Y-%m-%d %H:%M", time.localtime(entry.used)), ", ".join(entry.read_inputs())
-            write_stdout(f"{used}  {entry.size / 1e6:7.1f}  {flatten_text(inputs) or '(damaged)'}\n")
-        write_stdout(f"{total}\n")
-        return FINE
+    folder = open_folder()
+    entries, remains = (list_entries(folder), list_remains(folder)) if folder else ([], [])
+    if not (entries or remains):
+        write_stdout("No bundle is cached.\n")
+        return
+    megabytes = sum(entry.size for entry in entries) / 1e6
+    parts = [f"{format_count(len(entries), 'bundle')}, {megabytes:.1f} MB,"] if entries else []
+    parts += [f"the logs of {format_count(len(remains), 'unfinished run')}"] if remains else []
+    total = f"{' and '.join(parts)} in {folder}"
+    if action is Action.CLEAR:
+        paths = [*(entry.path for entry in entries), *remains]
+        for path in paths:
+            remove_entry(path)
+        if left := next((path for path in paths if path.exists()), None):
+            raise PcmklogError(f"{left} cannot be deleted.")
+        write_stdout(f"Deleted {total}\n")
+        return
+    if entries:
+        write_stdout(f"{'last used':16}  {'MB':>7}  bundle\n")
+    for entry in entries:
+        used, inputs = time.strftime("%Y-%m-%d %H:%M", time.localtime(entry.used)), ", ".join(entry.read_inputs())
+        write_stdout(f"{used}  {entry.size / 1e6:7.1f}  {flatten_text(inputs) or '(damaged)'}\n")
+    write_stdout(f"{total}\n")

@@ -5,13 +5,12 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis, report_errors
-from pcmklog.cli.options import ColourMode, ReadOptions, TextOrJson, expand_option_groups
+from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis
+from pcmklog.cli.options import ColourMode, ReadOptions, TextOrJson
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 
 
 @app.command()
-@expand_option_groups
 def check(
     bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
     *,
@@ -29,18 +28,17 @@ def check(
     Exit status: 0 if no check failed, 1 if a check failed, 2 if the bundle cannot be analysed completely or contains
     no configuration.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import check as check_bundle
-        from pcmklog.query import checks
+    from pcmklog.analyze import check as check_bundle
+    from pcmklog.query import checks
 
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            answer = check_bundle(bundles, **options)
-        with use_pager():
-            write_stdout(
-                checks.render_json(answer)
-                if fmt is TextOrJson.JSON
-                else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
-            )
-        if checks.count_status(answer, "failed"):
-            return FAULTS
-        return FAILED if answer["unread"] else FINE
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        answer = check_bundle(bundles, **options)
+    with use_pager():
+        write_stdout(
+            checks.render_json(answer)
+            if fmt is TextOrJson.JSON
+            else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
+        )
+    if checks.count_status(answer, "failed"):
+        return FAULTS
+    return FAILED if answer["unread"] else FINE

@@ -5,9 +5,9 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import app, prepare_analysis, report_errors
+from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.exit_status import get_exit_status
-from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import BundleArgument, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -21,7 +21,6 @@ class OutputFormat(StrEnum):
 
 
 @app.command()
-@expand_option_groups
 def compare(
     bundles: BundleArgument,
     *,
@@ -48,15 +47,14 @@ def compare(
     Exit status: 0 if no errors were found, 1 if either side has errors, 2 if the comparison failed or either
     analysis is incomplete.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import compare as compared
-        from pcmklog.compare import render
+    from pcmklog.analyze import compare as compared
+    from pcmklog.compare import render
 
-        if (sequence is None) != (other is None):
-            message = "--sequence and --with go together: each names a startup or shutdown."
-            raise PcmklogError(message)
-        with prepare_analysis(reading, formats=[fmt]) as options:
-            found = compared(bundles, (sequence, other) if sequence and other else None, **options)
-        with use_pager():
-            write_stdout(render(found, fmt, width=get_terminal_width(100)))
-        return get_exit_status([found["a"]["status"], found["b"]["status"]])
+    if (sequence is None) != (other is None):
+        message = "--sequence and --with go together: each names a startup or shutdown."
+        raise PcmklogError(message)
+    with prepare_analysis(reading, formats=[fmt]) as options:
+        found = compared(bundles, (sequence, other) if sequence and other else None, **options)
+    with use_pager():
+        write_stdout(render(found, fmt, width=get_terminal_width(100)))
+    return get_exit_status([found["a"]["status"], found["b"]["status"]])

@@ -5,14 +5,13 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
+from pcmklog.cli.app import app, build_time_selection, prepare_analysis
 from pcmklog.cli.options import (
     TIME_HELP,
     IncidentRangeOptions,
     NamedArgument,
     ReadOptions,
     TextOrJson,
-    expand_option_groups,
 )
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
@@ -20,7 +19,6 @@ from pcmklog.model import PcmklogError
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def evidence(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
@@ -36,7 +34,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     ] = "",
     fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """List changes, differences, unusual lines and settings.
 
     These four lists cite the evidence for the most urgent incident by file and line. To select a different incident,
@@ -44,36 +42,34 @@ def evidence(  # noqa: PLR0913 - one parameter an option
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog import analyze
-        from pcmklog.query.evidence import text
-        from pcmklog.query.notes.draft import write_prompt
-        from pcmklog.report import json_view
-        from pcmklog.words import shown_in
+    from pcmklog import analyze
+    from pcmklog.query.evidence import text
+    from pcmklog.query.notes.draft import write_prompt
+    from pcmklog.report import json_view
+    from pcmklog.words import shown_in
 
-        bundles, window, names = parse_arguments(bundles, window, takes_findings=True)
-        if len(names) > 1:
-            raise PcmklogError("Name one finding or incident, such as f1 or i1.")
-        if size is not None and size < text.SMALLEST:
-            raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
-        _check_combination(fmt, question, prompt=prompt, brief=brief)
-        brief_size = (size or text.BRIEF_SIZE) if brief else None
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            name, wanted = next(iter(names), None), build_time_selection(window)
-            found, zone = analyze.answer_evidence(
-                bundles, options, name, wanted, summary=not no_summary, question=question, brief_size=brief_size
-            )
-        named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
-        with shown_in(zone):
-            if fmt is TextOrJson.JSON:
-                content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
-            else:
-                content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
-        if prompt:
-            content = write_prompt(content, found["heading"], found["question"], zone.name)
-        with use_pager():
-            write_stdout(content)
-        return FINE
+    bundles, window, names = parse_arguments(bundles, window, takes_findings=True)
+    if len(names) > 1:
+        raise PcmklogError("Name one finding or incident, such as f1 or i1.")
+    if size is not None and size < text.SMALLEST:
+        raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
+    _check_combination(fmt, question, prompt=prompt, brief=brief)
+    brief_size = (size or text.BRIEF_SIZE) if brief else None
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        name, wanted = next(iter(names), None), build_time_selection(window)
+        found, zone = analyze.answer_evidence(
+            bundles, options, name, wanted, summary=not no_summary, question=question, brief_size=brief_size
+        )
+    named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
+    with shown_in(zone):
+        if fmt is TextOrJson.JSON:
+            content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
+        else:
+            content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
+    if prompt:
+        content = write_prompt(content, found["heading"], found["question"], zone.name)
+    with use_pager():
+        write_stdout(content)
 
 
 def _check_combination(fmt: TextOrJson, question: str, *, prompt: bool, brief: bool) -> None:

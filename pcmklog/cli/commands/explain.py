@@ -5,8 +5,8 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAILED, FINE, app, report_errors
-from pcmklog.cli.options import ClusterShellOption, DebugOption, RulesOption
+from pcmklog.cli.app import FAILED, FINE, app
+from pcmklog.cli.options import ClusterShellOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -24,7 +24,6 @@ def explain(
     *,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     cluster_shell: ClusterShellOption = None,
-    debug: DebugOption = False,
 ) -> int:
     """Explain a log line, rule, problem, agent or option.
 
@@ -41,22 +40,21 @@ def explain(
 
     Exit status: 0 if the input was recognised, 2 if it was not.
     """
-    with report_errors(debug=debug):
-        from pcmklog.analyze import load_messages, load_rules
-        from pcmklog.query.explain import describe_name, format_explanation
-        from pcmklog.query.explain import explain_lines as explained
+    from pcmklog.analyze import load_messages, load_rules
+    from pcmklog.query.explain import describe_name, format_explanation
+    from pcmklog.query.explain import explain_lines as explained
 
-        if not words and sys.stdin.isatty():
-            raise PcmklogError("Name a log line in quotes, or pipe lines into it.")
-        text = " ".join(words) or sys.stdin.read()
-        if not text.strip():
-            raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
-        checks = load_rules(rules)
-        if page := describe_name(text, checks, cluster_shell):
-            with use_pager():
-                write_stdout(page)
-            return FINE
-        found = [*explained(text, load_messages(rules), checks, cluster_shell)]
+    if not words and sys.stdin.isatty():
+        raise PcmklogError("Name a log line in quotes, or pipe lines into it.")
+    text = " ".join(words) or sys.stdin.read()
+    if not text.strip():
+        raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
+    checks = load_rules(rules)
+    if page := describe_name(text, checks, cluster_shell):
         with use_pager():
-            write_stdout("\n".join(map(format_explanation, found)))
-        return FINE if any(each.is_known for each in found) else FAILED
+            write_stdout(page)
+        return FINE
+    found = [*explained(text, load_messages(rules), checks, cluster_shell)]
+    with use_pager():
+        write_stdout("\n".join(map(format_explanation, found)))
+    return FINE if any(each.is_known for each in found) else FAILED

@@ -7,8 +7,8 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
-from pcmklog.cli.options import BundleArgument, FileOption, ReadOptions, expand_option_groups
+from pcmklog.cli.app import app, prepare_analysis
+from pcmklog.cli.options import BundleArgument, FileOption, ReadOptions
 from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
@@ -38,7 +38,6 @@ NEXT = {
 
 
 @app.command()
-@expand_option_groups
 def export(
     bundles: BundleArgument,
     *,
@@ -48,7 +47,7 @@ def export(
     ],
     output: FileOption = None,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Export a bundle to Perfetto, lnav and other tools.
 
     Example: pcmklog export BUNDLE --to perfetto -o case.pftrace
@@ -60,26 +59,24 @@ def export(
 
     Exit status: 0 on success, 2 if the analysis or the export failed.
     """
-    with report_errors(debug=reading.debug):
-        from shlex import quote
+    from shlex import quote
 
-        from pcmklog.analyze import case
-        from pcmklog.query.export import export_files, save_files
+    from pcmklog.analyze import case
+    from pcmklog.query.export import export_files, save_files
 
-        _check(target, output)
-        inputs = list_input_paths(bundles, reading)
-        protect_inputs(output, inputs)
-        writer = make_writer(bundles, reading)
-        with prepare_analysis(reading) as options:
-            options["on_read"] = writer.identify
-            found = export_files(case(bundles, **options), target)
-        if output is None:
-            all(write_stdout(piece) for _, pieces in found for piece in pieces)
-            return FINE
-        save_files(found, output, writer, lambda file: protect_inputs(file, inputs))
-        if not reading.quiet and not CLOSED:
-            write_stdout(NEXT[target].format(quote(str(output))) + "\n")
-        return FINE
+    _check(target, output)
+    inputs = list_input_paths(bundles, reading)
+    protect_inputs(output, inputs)
+    writer = make_writer(bundles, reading)
+    with prepare_analysis(reading) as options:
+        options["on_read"] = writer.identify
+        found = export_files(case(bundles, **options), target)
+    if output is None:
+        all(write_stdout(piece) for _, pieces in found for piece in pieces)
+        return
+    save_files(found, output, writer, lambda file: protect_inputs(file, inputs))
+    if not reading.quiet and not CLOSED:
+        write_stdout(NEXT[target].format(quote(str(output))) + "\n")
 
 
 def _check(target: ExportFormat, output: Path | None) -> None:

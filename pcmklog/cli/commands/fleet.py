@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, report_errors
-from pcmklog.cli.arguments import BriefGroup, BriefTyper
-from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, expand_option_groups
+from pcmklog.cli.app import FAULTS, FINE, PLAIN, CommandSet, app
+from pcmklog.cli.brief import BriefGroup
+from pcmklog.cli.options import BundleArgument, RulesOption
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import get_terminal_width, write_stdout
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pcmklog.cli.fleet.sources import BundleSource
     from pcmklog.cli.fleet.work import AddSummary
 
-fleet = BriefTyper(cls=BriefGroup, help="Archive many cases, and search for similar incidents.", **PLAIN)
+fleet = CommandSet(cls=BriefGroup, help="Archive many cases, and search for similar incidents.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
 ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="Directory of the archive.")]
@@ -67,11 +67,9 @@ class FleetAddOptions:
     timeout: Annotated[int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for Dask.")] = 30
     rules: RulesOption = field(default_factory=list)
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Hide the progress bar and the summary.")] = False
-    debug: DebugOption = False
 
 
 @fleet.command()
-@expand_option_groups
 def add(
     bundles: Annotated[
         list[str],
@@ -90,42 +88,41 @@ def add(
 
     Exit status: 0 on success, 1 if bundles or notes were left out, 2 on failure.
     """
-    with report_errors(debug=adding.debug):
-        if importlib.util.find_spec("distributed") is None:
-            raise PcmklogError(MISSING)
-        from pcmklog.cli.fleet.layout import is_log_name
-        from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
-        from pcmklog.cli.fleet.sources import list_bundles
-        from pcmklog.cli.fleet.work import AddOptions
-        from pcmklog.cli.fleet.work import add_bundles as added
+    if importlib.util.find_spec("distributed") is None:
+        raise PcmklogError(MISSING)
+    from pcmklog.cli.fleet.layout import is_log_name
+    from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
+    from pcmklog.cli.fleet.sources import list_bundles
+    from pcmklog.cli.fleet.work import AddOptions
+    from pcmklog.cli.fleet.work import add_bundles as added
 
-        found, others = list_bundles(bundles, by_folder=adding.by_folder, whole=adding.whole)
-        problems: list[str] = []
-        if adding.notes:
-            found = attach_named_notes(found, adding.notes)
-        else:
-            found, others, problems = attach_adjacent_notes(found, others)
-        if logs := [path for path in others if is_log_name(path)]:
-            problems.append(
-                f"Logs that lie beside bundles were left out, such as {logs[0]}: name them, or add their folder with "
-                "--whole."
-            )
-        # Workers have another current folder, and may have rules that this machine lacks.
-        rules = tuple(folder.absolute() if folder.exists() else folder for folder in adding.rules)
-        options = AddOptions(
-            adding.customer, adding.scheduler, adding.jobs, rules, timeout=adding.timeout, again=adding.again
+    found, others = list_bundles(bundles, by_folder=adding.by_folder, whole=adding.whole)
+    problems: list[str] = []
+    if adding.notes:
+        found = attach_named_notes(found, adding.notes)
+    else:
+        found, others, problems = attach_adjacent_notes(found, others)
+    if logs := [path for path in others if is_log_name(path)]:
+        problems.append(
+            f"Logs that lie beside bundles were left out, such as {logs[0]}: name them, or add their folder with "
+            "--whole."
         )
-        archive = _open_for_adding(into, found, adding.notes)
-        with show_progress(quiet=adding.quiet) as bar:
-            done = added(archive, found, options, bar.show_bundles if bar else None)
-        for warning in (*problems, *done.warnings):
-            _warn(warning)
-        if adding.quiet:
-            for path, reason in done.failures:
-                _warn(f"{path}: {reason}")
-        else:
-            write_stdout(_summarize_adding(into, done, found, others))
-        return FAULTS if done.failures or done.incomplete or problems else FINE
+    # Workers have another current folder, and may have rules that this machine lacks.
+    rules = tuple(folder.absolute() if folder.exists() else folder for folder in adding.rules)
+    options = AddOptions(
+        adding.customer, adding.scheduler, adding.jobs, rules, timeout=adding.timeout, again=adding.again
+    )
+    archive = _open_for_adding(into, found, adding.notes)
+    with show_progress(quiet=adding.quiet) as bar:
+        done = added(archive, found, options, bar.show_bundles if bar else None)
+    for warning in (*problems, *done.warnings):
+        _warn(warning)
+    if adding.quiet:
+        for path, reason in done.failures:
+            _warn(f"{path}: {reason}")
+    else:
+        write_stdout(_summarize_adding(into, done, found, others))
+    return FAULTS if done.failures or done.incomplete or problems else FINE
 
 
 def _open_for_adding(into: Path, found: Sequence[BundleSource], notes: Path | None) -> Archive:
@@ -194,8 +191,7 @@ def forget(
         typer.Option("--customer", metavar="NAME", help="Remove only this customer's bundles, by default all."),
     ] = None,
     dry_run: Annotated[bool, typer.Option("--dry-run", help="List the bundles without removing them.")] = False,
-    debug: DebugOption = False,
-) -> int:
+) -> None:
     """Remove bundles or a customer from an archive.
 
     Example: pcmklog fleet forget 4711.tar.xz --in fleet
@@ -205,20 +201,18 @@ def forget(
 
     Exit status: 0 on success, 2 on failure.
     """
-    with report_errors(debug=debug):
-        from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.forget import describe_bundle, forget_bundles, select_bundles
-        from pcmklog.report.wording import format_count
+    from pcmklog.cli.fleet.archive import Archive
+    from pcmklog.cli.fleet.forget import describe_bundle, forget_bundles, select_bundles
+    from pcmklog.report.wording import format_count
 
-        if dry_run:
-            found, outcome = select_bundles(Archive(archive), bundles or (), customer), "would be removed"
-        else:
-            found, outcome = forget_bundles(Archive(archive), bundles or (), customer), "removed"
-        write_stdout(f"{archive}: {format_count(len(found), 'bundle')} {outcome}.\n")
-        write_stdout("".join(f"  {describe_bundle(row)}\n" for row in found))
-        if not dry_run and (page := _locate_page(archive)).exists():
-            _warn(f"{page} may still show what was removed; `pcmklog fleet report` replaces it.")
-        return FINE
+    if dry_run:
+        found, outcome = select_bundles(Archive(archive), bundles or (), customer), "would be removed"
+    else:
+        found, outcome = forget_bundles(Archive(archive), bundles or (), customer), "removed"
+    write_stdout(f"{archive}: {format_count(len(found), 'bundle')} {outcome}.\n")
+    write_stdout("".join(f"  {describe_bundle(row)}\n" for row in found))
+    if not dry_run and (page := _locate_page(archive)).exists():
+        _warn(f"{page} may still show what was removed; `pcmklog fleet report` replaces it.")
 
 
 @fleet.command()
@@ -233,8 +227,7 @@ def like(
         int | None,
         typer.Option("--most", "-n", min=1, metavar="N", help="List N incidents, even if they match poorly."),
     ] = None,
-    debug: DebugOption = False,
-) -> int:
+) -> None:
     """Find archived incidents that resemble a new one.
 
     Example: pcmklog fleet like customer.tar.xz --in fleet
@@ -245,36 +238,34 @@ def like(
 
     Exit status: 0 on success, 2 on failure.
     """
-    with report_errors(debug=debug):
-        from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
-        from pcmklog.cli.fleet.cited_lines import find_similar_lines
-        from pcmklog.cli.fleet.digest import hash_bundle
-        from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
-        from pcmklog.cli.fleet.rows import add_bundle_id
-        from pcmklog.pipeline import examine
+    from pcmklog.cli.fleet.archive import Archive
+    from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
+    from pcmklog.cli.fleet.cited_lines import find_similar_lines
+    from pcmklog.cli.fleet.digest import hash_bundle
+    from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
+    from pcmklog.cli.fleet.rows import add_bundle_id
+    from pcmklog.pipeline import examine
 
-        if bundles[1:] and INCIDENT_ID.fullmatch(str(bundles[-1])) and not bundles[-1].exists():
-            bundles, incident = bundles[:-1], str(bundles[-1])
-        known = Archive(archive)
-        number = hash_bundle(bundles)
-        done = examine(bundles, page=False, stories=False)
-        with closing(done.store):
-            tables, analysis = build_tables_and_report(done)
-            incident = incident or next((one.id for one in done.incidents), "i1")
-            if errors := describe_internal_errors(analysis):
-                if incident not in (row["id"] for row in tables["incidents"]):
-                    raise PcmklogError(errors)
-                _warn(errors)
-            given = add_bundle_id(number, tables)
-            incident = find_incident(done.incidents, incident).id
-            lines = find_similar_lines(known, done, incident)
-        gravest = {one.headline for one in done.incidents if one.id == incident}
-        quote = next((finding.quote for finding in done.findings if finding.id in gravest), "")
-        found = find_similar_incidents(known, given, number, incident, most or MOST_SIMILAR, lines=lines, error=quote)
-        min_likeness = 0.0 if most else MIN_LIKENESS
-        write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100), min_likeness))
-        return FINE
+    if bundles[1:] and INCIDENT_ID.fullmatch(str(bundles[-1])) and not bundles[-1].exists():
+        bundles, incident = bundles[:-1], str(bundles[-1])
+    known = Archive(archive)
+    number = hash_bundle(bundles)
+    done = examine(bundles, page=False, stories=False)
+    with closing(done.store):
+        tables, analysis = build_tables_and_report(done)
+        incident = incident or next((one.id for one in done.incidents), "i1")
+        if errors := describe_internal_errors(analysis):
+            if incident not in (row["id"] for row in tables["incidents"]):
+                raise PcmklogError(errors)
+            _warn(errors)
+        given = add_bundle_id(number, tables)
+        incident = find_incident(done.incidents, incident).id
+        lines = find_similar_lines(known, done, incident)
+    gravest = {one.headline for one in done.incidents if one.id == incident}
+    quote = next((finding.quote for finding in done.findings if finding.id in gravest), "")
+    found = find_similar_incidents(known, given, number, incident, most or MOST_SIMILAR, lines=lines, error=quote)
+    min_likeness = 0.0 if most else MIN_LIKENESS
+    write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100), min_likeness))
 
 
 @fleet.command()
@@ -284,8 +275,7 @@ def report(
     output: Annotated[
         Path | None, typer.Option("--output", "-o", metavar="FILE", help="File to write.  [default: ARCHIVE.html]")
     ] = None,
-    debug: DebugOption = False,
-) -> int:
+) -> None:
     """Write an HTML report on the most frequent faults.
 
     The report counts faults by finding, software version, cluster stack, customer and month. It also shows which faults
@@ -293,15 +283,13 @@ def report(
 
     Exit status: 0 on success, 2 on failure.
     """
-    with report_errors(debug=debug):
-        from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.page import render_page
-        from pcmklog.report.output.stamps import hash_location
-        from pcmklog.report.output.writer import OutputWriter
+    from pcmklog.cli.fleet.archive import Archive
+    from pcmklog.cli.fleet.page import render_page
+    from pcmklog.report.output.stamps import hash_location
+    from pcmklog.report.output.writer import OutputWriter
 
-        found = render_page(Archive(archive))
-        target = output or _locate_page(archive)
-        protect_inputs(target, [archive])
-        OutputWriter([archive], origin=hash_location(archive)).write_file(target, found.encode("utf-8", "replace"))
-        write_stdout(f"Page: {target}\n")
-        return FINE
+    found = render_page(Archive(archive))
+    target = output or _locate_page(archive)
+    protect_inputs(target, [archive])
+    OutputWriter([archive], origin=hash_location(archive)).write_file(target, found.encode("utf-8", "replace"))
+    write_stdout(f"Page: {target}\n")

@@ -12,15 +12,13 @@ import typer
 
 from pcmklog.cli import words
 from pcmklog.cli.app import (
-    FINE,
     app,
     build_line_selection,
     prepare_analysis,
     print_remark,
-    report_errors,
     save_name_map,
 )
-from pcmklog.cli.options import TIME_HELP, FilterOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, FilterOptions, NamedArgument, ReadOptions
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -41,7 +39,6 @@ class OutputFormat(StrEnum):
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def lines(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
@@ -66,54 +63,52 @@ def lines(  # noqa: PLR0913 - one parameter an option
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, json or csv.", show_default=False)
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Show the log lines of all nodes, sorted by time.
 
     `pcmklog lines BUNDLE vip around f1` shows lines about vip near finding 1.
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import lines as found
-        from pcmklog.query.timeline.brief_lines import BRIEF_LIMIT, condense_lines, render_briefly
-        from pcmklog.query.timeline.line_limit import LineLimit
-        from pcmklog.query.timeline.rawlines import drop_copies
-        from pcmklog.query.timeline.rawlines import render as shown
+    from pcmklog.analyze import lines as found
+    from pcmklog.query.timeline.brief_lines import BRIEF_LIMIT, condense_lines, render_briefly
+    from pcmklog.query.timeline.line_limit import LineLimit
+    from pcmklog.query.timeline.rawlines import drop_copies
+    from pcmklog.query.timeline.rawlines import render as shown
 
-        if limit and count:
-            raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
-        if brief and (count or source or fmt is not OutputFormat.TEXT):
-            raise PcmklogError("--brief writes compact text, so it cannot be used with --count, --source or --format.")
-        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
-        wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
-        if count:
-            with prepare_analysis(reading, bundles, [fmt]) as options:
-                counted = _count_lines(bundles, wanted, count, options, unique=unique)
-            with use_pager():
-                all(map(write_stdout, _render_counts(counted, fmt)))
-            save_name_map(reading, options["redact"])
-            return FINE
-        if brief:
-            shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
-        elif fmt is not OutputFormat.TEXT:
-            from pcmklog.query.timeline.line_tables import render_line_table
-
-            shown = partial(render_line_table, fmt=fmt)
+    if limit and count:
+        raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
+    if brief and (count or source or fmt is not OutputFormat.TEXT):
+        raise PcmklogError("--brief writes compact text, so it cannot be used with --count, --source or --format.")
+    bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
+    wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
+    if count:
         with prepare_analysis(reading, bundles, [fmt]) as options:
-            every = found(bundles, wanted, short_paths=short_paths, **options)
-            if first := next(every, None):
-                every = chain([first], every)
-            else:
-                _report_no_match(wanted, options)
-        limiter = LineLimit(limit)
-        every = condense_lines(every) if brief else every
+            counted = _count_lines(bundles, wanted, count, options, unique=unique)
         with use_pager():
-            all(map(write_stdout, shown(limiter.apply(drop_copies(every) if unique else every))))
-            write_advice = write_stdout if fmt is OutputFormat.TEXT else sys.stderr.write  # a table stays valid
-            if advice := limiter.describe_rest():
-                write_advice(advice)
+            all(map(write_stdout, _render_counts(counted, fmt)))
         save_name_map(reading, options["redact"])
-        return FINE
+        return
+    if brief:
+        shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
+    elif fmt is not OutputFormat.TEXT:
+        from pcmklog.query.timeline.line_tables import render_line_table
+
+        shown = partial(render_line_table, fmt=fmt)
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        every = found(bundles, wanted, short_paths=short_paths, **options)
+        if first := next(every, None):
+            every = chain([first], every)
+        else:
+            _report_no_match(wanted, options)
+    limiter = LineLimit(limit)
+    every = condense_lines(every) if brief else every
+    with use_pager():
+        all(map(write_stdout, shown(limiter.apply(drop_copies(every) if unique else every))))
+        write_advice = write_stdout if fmt is OutputFormat.TEXT else sys.stderr.write  # a table stays valid
+        if advice := limiter.describe_rest():
+            write_advice(advice)
+    save_name_map(reading, options["redact"])
 
 
 def _count_lines(bundles: Sequence[Path], wanted: Wanted, span: str, options: Options, *, unique: bool) -> LineCounts:

@@ -9,7 +9,7 @@ from pcmklog.cli.app import FINE, app
 from pcmklog.cli.terminal import write_stdout
 
 
-@app.command()
+@app.command(is_plain=True)
 def man() -> int:
     """Show the manual page.
 

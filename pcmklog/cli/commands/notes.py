@@ -1,15 +1,14 @@
 """`pcmklog notes`: a draft of the notes that `analyze --notes` takes."""
 
-from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.app import app, build_time_selection, prepare_analysis
+from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
-def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: ReadOptions) -> int:
+def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: ReadOptions) -> None:
     """Print a template for your own conclusions.
 
     Save the template to a file and fill it in. Then run `pcmklog analyze BUNDLE --notes FILE` to put your conclusions
@@ -17,14 +16,12 @@ def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: Read
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog import analyze
+    from pcmklog import analyze
 
-        bundles, window, names = parse_arguments(bundles, window)
-        if names:
-            raise PcmklogError(f"{names[0]} does not exist.")
-        with prepare_analysis(reading, bundles, ["md"]) as options:
-            options["window"] = build_time_selection(window)
-            draft = analyze.draft_notes(bundles, **options)
-        write_stdout(draft)
-        return FINE
+    bundles, window, names = parse_arguments(bundles, window)
+    if names:
+        raise PcmklogError(f"{names[0]} does not exist.")
+    with prepare_analysis(reading, bundles, ["md"]) as options:
+        options["window"] = build_time_selection(window)
+        draft = analyze.draft_notes(bundles, **options)
+    write_stdout(draft)

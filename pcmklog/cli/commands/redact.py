@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, print_remark, report_errors, warn_of_kept_cluster
-from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.app import app, prepare_analysis, print_remark, warn_of_kept_cluster
+from pcmklog.cli.options import BundleArgument, ReadOptions
 from pcmklog.cli.outputs import list_input_paths, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
@@ -23,7 +23,6 @@ MAX_LISTED = 20
 
 
 @app.command()
-@expand_option_groups
 def redact(
     bundles: BundleArgument,
     *,
@@ -32,7 +31,7 @@ def redact(
         typer.Option("--output", "-o", metavar="FILE", help="Archive to write: .tar, .tar.gz, .tar.bz2 or .tar.xz."),
     ],
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Write a copy of a bundle without names and passwords.
 
     Example: pcmklog redact customer.tar.xz -o clean.tar.gz
@@ -46,31 +45,29 @@ def redact(
 
     Exit status: 0 on success, 2 if the bundle cannot be read or copied.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import load
-        from pcmklog.database.saved import is_saved_database
-        from pcmklog.privacy import standins
-        from pcmklog.report.privacy.copy import archive
-        from pcmklog.report.privacy.redaction import Redaction
-        from pcmklog.store import Store
+    from pcmklog.analyze import load
+    from pcmklog.database.saved import is_saved_database
+    from pcmklog.privacy import standins
+    from pcmklog.report.privacy.copy import archive
+    from pcmklog.report.privacy.redaction import Redaction
+    from pcmklog.store import Store
 
-        archive.choose_tar_mode(output)
-        if any(is_saved_database(path) for path in bundles):
-            raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
-        _check_paths(bundles, output, reading)
-        with standins.lock_map(reading.names, None if reading.quiet else print_remark):
-            known = standins.load(reading.names)
-            known.on_kept_cluster = warn_of_kept_cluster
-            with prepare_analysis(replace(reading, redact=False, names=None)) as options:
-                store = Store()
-                arguments = options["progress"], options["messages"], options["given"], options["jobs"]
-                redaction = Redaction(store, known, load(bundles, store, *arguments).name)
-                result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
-        if result.unread:
-            print_remark(f"warning: {result.unread}")
-        if not reading.quiet and not CLOSED:
-            write_stdout(_format_summary(output, result, redaction))
-        return FINE
+    archive.choose_tar_mode(output)
+    if any(is_saved_database(path) for path in bundles):
+        raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
+    _check_paths(bundles, output, reading)
+    with standins.lock_map(reading.names, None if reading.quiet else print_remark):
+        known = standins.load(reading.names)
+        known.on_kept_cluster = warn_of_kept_cluster
+        with prepare_analysis(replace(reading, redact=False, names=None)) as options:
+            store = Store()
+            arguments = options["progress"], options["messages"], options["given"], options["jobs"]
+            redaction = Redaction(store, known, load(bundles, store, *arguments).name)
+            result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
+    if result.unread:
+        print_remark(f"warning: {result.unread}")
+    if not reading.quiet and not CLOSED:
+        write_stdout(_format_summary(output, result, redaction))
 
 
 def _check_paths(bundles: Sequence[Path], output: Path, reading: ReadOptions) -> None:

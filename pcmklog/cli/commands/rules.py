@@ -4,24 +4,23 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import HELP, PLAIN, app, report_errors
-from pcmklog.cli.arguments import BriefGroup, BriefTyper
-from pcmklog.cli.options import ClusterShellOption, DebugOption, RulesOption
+from pcmklog.cli.app import HELP, PLAIN, CommandSet, app
+from pcmklog.cli.brief import BriefGroup
+from pcmklog.cli.options import ClusterShellOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 
-rules_app = BriefTyper(cls=BriefGroup, help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
+rules_app = CommandSet(cls=BriefGroup, help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
 app.add_typer(rules_app, name="rules")
 
 
 @rules_app.command("list")
-def rules_list(*, rules: RulesOption = [], debug: DebugOption = False) -> None:  # noqa: B006 - typer copies it
+def rules_list(*, rules: RulesOption = []) -> None:  # noqa: B006 - typer copies it
     """List all rules and the faults that they find."""
-    with report_errors(debug=debug):
-        from pcmklog.rule import rules as all_rules
+    from pcmklog.rule import rules as all_rules
 
-        listed = "".join(f"{r.code}  {r.severity:8}  {r.name}: {r.summary}\n" for r in all_rules(rules))
-        with use_pager():
-            write_stdout(listed)
+    listed = "".join(f"{r.code}  {r.severity:8}  {r.name}: {r.summary}\n" for r in all_rules(rules))
+    with use_pager():
+        write_stdout(listed)
 
 
 @rules_app.command("show")
@@ -30,33 +29,30 @@ def rules_show(
     *,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     cluster_shell: ClusterShellOption = None,
-    debug: DebugOption = False,
 ) -> None:
     """Explain one rule.
 
     Example: pcmklog rules show ORD101
     """
-    with report_errors(debug=debug):
-        from pcmklog.query.explain import describe_rule
-        from pcmklog.rule import rules as all_rules
+    from pcmklog.query.explain import describe_rule
+    from pcmklog.rule import rules as all_rules
 
-        page = describe_rule(code, all_rules(rules), cluster_shell)
-        with use_pager():
-            write_stdout(page)
+    page = describe_rule(code, all_rules(rules), cluster_shell)
+    with use_pager():
+        write_stdout(page)
 
 
 @rules_app.command("problems")
-def rules_problems(*, rules: RulesOption = [], debug: DebugOption = False) -> None:  # noqa: B006 - typer copies it
+def rules_problems(*, rules: RulesOption = []) -> None:  # noqa: B006 - typer copies it
     """List the known problems.
 
     To read about one of them, run `pcmklog explain NAME`.
     """
-    with report_errors(debug=debug):
-        from pcmklog.report.wording import flatten_text
-        from pcmklog.rule import rules as all_rules
-        from pcmklog.rules.known.table import list_problems
+    from pcmklog.report.wording import flatten_text
+    from pcmklog.rule import rules as all_rules
+    from pcmklog.rules.known.table import list_problems
 
-        all_rules(rules)
-        listed = "".join(f"{one.kind:8}  {one.id}: {flatten_text(one.title)}\n" for one in list_problems())
-        with use_pager():
-            write_stdout(listed)
+    all_rules(rules)
+    listed = "".join(f"{one.kind:8}  {one.id}: {flatten_text(one.title)}\n" for one in list_problems())
+    with use_pager():
+        write_stdout(listed)

@@ -6,8 +6,8 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import TIME_HELP, NamedArgument, NodeRangeOptions, ReadOptions, expand_option_groups
+from pcmklog.cli.app import app, build_time_selection, prepare_analysis
+from pcmklog.cli.options import TIME_HELP, NamedArgument, NodeRangeOptions, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -24,7 +24,6 @@ class OutputFormat(StrEnum):
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def sequences(
     bundles: NamedArgument,
     *,
@@ -34,7 +33,7 @@ def sequences(
         typer.Option("--format", "-f", metavar="FORMAT", help="text, json, csv or md.", show_default=False),
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """List startups and shutdowns, or show the steps of one.
 
     `pcmklog sequences BUNDLE [NODE]` prints one line for each startup and shutdown, and then a table that compares each
@@ -43,17 +42,15 @@ def sequences(
 
     Exit status: 0 on success, 2 if the bundle, a name or an option is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog import analyze
-        from pcmklog.query.sequences.views import render_sequences
+    from pcmklog import analyze
+    from pcmklog.query.sequences.views import render_sequences
 
-        bundles, window, names = parse_arguments(bundles, window, takes_names=True)
-        if names and INCIDENT_ID.fullmatch(names[-1]) and (names[1:] or (window.within and not window.around)):
-            window = replace(window, around=choose_moment(names.pop(), window.around))
-        if len(names) > 1:
-            raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            answer = analyze.sequences(bundles, next(iter(names), None), build_time_selection(window), **options)
-        with use_pager():
-            write_stdout(render_sequences(answer, fmt, get_terminal_width(100)))
-        return FINE
+    bundles, window, names = parse_arguments(bundles, window, takes_names=True)
+    if names and INCIDENT_ID.fullmatch(names[-1]) and (names[1:] or (window.within and not window.around)):
+        window = replace(window, around=choose_moment(names.pop(), window.around))
+    if len(names) > 1:
+        raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        answer = analyze.sequences(bundles, next(iter(names), None), build_time_selection(window), **options)
+    with use_pager():
+        write_stdout(render_sequences(answer, fmt, get_terminal_width(100)))

@@ -3,15 +3,14 @@
 from dataclasses import replace
 from pathlib import Path
 
-from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, print_remark, report_errors
-from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, print_remark, release_analysis
+from pcmklog.cli.options import BundleArgument, ReadOptions
 from pcmklog.model import PcmklogError
 
 WORKER_EXIT_S = 1.0  # in which an idle worker ends by itself
 
 
 @app.command()
-@expand_option_groups
 def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
     """Let an AI assistant query a bundle through MCP.
 
@@ -20,30 +19,29 @@ def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
-    with report_errors(debug=reading.debug):  # its end releases the map
-        _check_request(bundles, reading)
-        from multiprocessing import get_context
+    _check_request(bundles, reading)
+    from multiprocessing import get_context
 
-        from pcmklog.cli.serve.worker import answer_calls
+    from pcmklog.cli.serve.worker import answer_calls
 
-        context = get_context("fork")
-        ours, theirs = context.Pipe()
-        with prepare_analysis(replace(reading, quiet=True), bundles) as options:
-            if cache := options.get("cache"):
-                cache.say = None if reading.quiet else print_remark
-            worker = context.Process(target=answer_calls, args=(theirs, ours, bundles, options, reading.names))
-    with report_errors(debug=reading.debug):
-        worker.start()
-        theirs.close()
-        try:
-            from pcmklog.cli.serve.server import run_server
+    context = get_context("fork")
+    ours, theirs = context.Pipe()
+    with prepare_analysis(replace(reading, quiet=True), bundles) as options:
+        if cache := options.get("cache"):
+            cache.say = None if reading.quiet else print_remark
+        worker = context.Process(target=answer_calls, args=(theirs, ours, bundles, options, reading.names))
+    release_analysis()  # the worker locks the map and completes the cache itself
+    worker.start()
+    theirs.close()
+    try:
+        from pcmklog.cli.serve.server import run_server
 
-            run_server(ours)
-        finally:
-            ours.close()
-            worker.join(WORKER_EXIT_S)
-            worker.terminate()
-        return FAILED if worker.exitcode == FAILED else FINE
+        run_server(ours)
+    finally:
+        ours.close()
+        worker.join(WORKER_EXIT_S)
+        worker.terminate()
+    return FAILED if worker.exitcode == FAILED else FINE
 
 
 def _check_request(bundles: list[Path], reading: ReadOptions) -> None:

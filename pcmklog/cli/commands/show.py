@@ -8,8 +8,8 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_name_map
-from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, TextOrJson, expand_option_groups
+from pcmklog.cli.app import app, prepare_analysis, save_name_map
+from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, TextOrJson
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import split_moment
 from pcmklog.common.lazy_regex import compile_lazily
@@ -20,7 +20,6 @@ ARCHIVE = compile_lazily(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def show(  # noqa: PLR0913 - one parameter an option
     words: Annotated[
         list[str], typer.Argument(metavar="BUNDLE [FILE[:LINE] | config [RESOURCE]]", show_default=False, hidden=True)
@@ -37,7 +36,7 @@ def show(  # noqa: PLR0913 - one parameter an option
     incident: IncidentOption = None,
     fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Show a cited line, a file, or the configuration.
 
     Example: pcmklog show BUNDLE node1/messages:812
@@ -48,22 +47,20 @@ def show(  # noqa: PLR0913 - one parameter an option
 
     Exit status: 0 on success, 2 if the bundle cannot be analysed, or if the file or line is missing or hidden.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog import analyze
-        from pcmklog.query.show import output
+    from pcmklog import analyze
+    from pcmklog.query.show import output
 
-        end = words.index(CONFIGURATION, 1) + 1 if CONFIGURATION in words[1:] else len(words)
-        bundles, place = _split_arguments(words[:end])
-        names, at = split_moment(words[end:], at, incident)
-        if len(names) > 1:
-            raise PcmklogError(f"Name one resource, not {' and '.join(names)}.")
-        resource = names[0] if names else None
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
-        with use_pager():
-            all(map(write_stdout, (output.render_json if fmt is TextOrJson.JSON else output.render_text)(shown)))
-        save_name_map(reading, options["redact"])
-        return FINE
+    end = words.index(CONFIGURATION, 1) + 1 if CONFIGURATION in words[1:] else len(words)
+    bundles, place = _split_arguments(words[:end])
+    names, at = split_moment(words[end:], at, incident)
+    if len(names) > 1:
+        raise PcmklogError(f"Name one resource, not {' and '.join(names)}.")
+    resource = names[0] if names else None
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
+    with use_pager():
+        all(map(write_stdout, (output.render_json if fmt is TextOrJson.JSON else output.render_text)(shown)))
+    save_name_map(reading, options["redact"])
 
 
 def _split_arguments(words: Sequence[str]) -> tuple[list[Path], str | None]:

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
-from pcmklog.cli.options import FileOption, ReadOptions, expand_option_groups
+from pcmklog.cli.app import app, prepare_analysis
+from pcmklog.cli.options import FileOption, ReadOptions
 from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
@@ -32,7 +32,6 @@ class OutputFormat(StrEnum):
 
 
 @app.command()
-@expand_option_groups
 def sql(
     words: Annotated[
         list[str],
@@ -45,7 +44,7 @@ def sql(
     ] = OutputFormat.TABLE,
     output: FileOption = None,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Query a bundle or a fleet archive with SQL.
 
     Example: pcmklog sql BUNDLE "select * from findings"
@@ -56,33 +55,31 @@ def sql(
 
     Exit status: 0 on success, 2 if the bundle or the query is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import answers
-        from pcmklog.query.sql import SqlSession
-        from pcmklog.report.output.stamps import hash_location
+    from pcmklog.analyze import answers
+    from pcmklog.query.sql import SqlSession
+    from pcmklog.report.output.stamps import hash_location
 
-        bundles, question = _parted(words)
-        if fmt is OutputFormat.PARQUET and output is None:
-            raise PcmklogError("A terminal cannot show Parquet: write it to a file with --output.")
-        protect_inputs(output, list_input_paths(bundles, reading))
-        if question is None and not sys.stdin.isatty():
-            question = sys.stdin.read()
-        writer = make_writer(bundles, reading)
-        if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
-            known = SqlSession(archive.connect(), [archive.folder])
-            writer.origin = hash_location(archive.folder)
-        else:
-            with prepare_analysis(reading) as options:
-                options["on_read"] = writer.identify if output else None
-                known = answers(bundles, **options)
-        if question is None:
-            from pcmklog.cli.prompt import run_sql_prompt
+    bundles, question = _parted(words)
+    if fmt is OutputFormat.PARQUET and output is None:
+        raise PcmklogError("A terminal cannot show Parquet: write it to a file with --output.")
+    protect_inputs(output, list_input_paths(bundles, reading))
+    if question is None and not sys.stdin.isatty():
+        question = sys.stdin.read()
+    writer = make_writer(bundles, reading)
+    if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
+        known = SqlSession(archive.connect(), [archive.folder])
+        writer.origin = hash_location(archive.folder)
+    else:
+        with prepare_analysis(reading) as options:
+            options["on_read"] = writer.identify if output else None
+            known = answers(bundles, **options)
+    if question is None:
+        from pcmklog.cli.prompt import run_sql_prompt
 
-            run_sql_prompt(known, fmt)
-            return FINE
-        with archive.reporting_damage() if archive else nullcontext():
-            _write(known, question, fmt, output, writer)
-        return FINE
+        run_sql_prompt(known, fmt)
+        return
+    with archive.reporting_damage() if archive else nullcontext():
+        _write(known, question, fmt, output, writer)
 
 
 def _archive(folder: Path) -> Archive | None:

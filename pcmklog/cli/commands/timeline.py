@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, NamedTuple, cast
 import typer
 
 from pcmklog.cli import words
-from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors
+from pcmklog.cli.app import app, build_line_selection, prepare_analysis
 from pcmklog.cli.options import (
     TIME_HELP,
     ColorOption,
@@ -18,7 +18,6 @@ from pcmklog.cli.options import (
     NamedArgument,
     ReadOptions,
     check_output,
-    expand_option_groups,
 )
 from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
@@ -52,7 +51,6 @@ class _Style(NamedTuple):
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def timeline(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
@@ -69,39 +67,37 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     width: Annotated[int | None, typer.Option(min=40, metavar="COLUMNS", help="Width of the output.")] = None,
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """List the boots, fencings, outages and other events.
 
     For example, `pcmklog timeline BUNDLE vip around f1` shows the events that mention vip within a minute of finding 1.
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import picture
+    from pcmklog.analyze import picture
 
-        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
-        incident = _name_incident(chosen, names, fmt) if story else None
-        wanted = build_line_selection(chosen, names)
-        check_output([fmt], to_stdout=output is None)
-        protect_inputs(output, list_input_paths(bundles, reading))
-        shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
-        writer = make_writer(bundles, reading)
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            options["on_read"] = writer.identify if output else None
-            if story:
-                content: str | bytes = _render_story(
-                    bundles, incident, fmt, options, width=width or get_terminal_width(120), colour=shown
-                )
-            elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
-                content = picture(bundles, wanted, fmt, **options)
+    bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
+    incident = _name_incident(chosen, names, fmt) if story else None
+    wanted = build_line_selection(chosen, names)
+    check_output([fmt], to_stdout=output is None)
+    protect_inputs(output, list_input_paths(bundles, reading))
+    shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
+    writer = make_writer(bundles, reading)
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        options["on_read"] = writer.identify if output else None
+        if story:
+            content: str | bytes = _render_story(
+                bundles, incident, fmt, options, width=width or get_terminal_width(120), colour=shown
+            )
+        elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
+            content = picture(bundles, wanted, fmt, **options)
+        else:
+            style = _Style(fmt, width or get_terminal_width(160), shown)
+            if raw or wanted.filters_messages:
+                content = _render_messages(bundles, wanted, options, style, chosen, names)
             else:
-                style = _Style(fmt, width or get_terminal_width(160), shown)
-                if raw or wanted.filters_messages:
-                    content = _render_messages(bundles, wanted, options, style, chosen, names)
-                else:
-                    content = _render_entries(bundles, wanted, options, style)
-        _write_content(content, output, writer)
-        return FINE
+                content = _render_entries(bundles, wanted, options, style)
+    _write_content(content, output, writer)
 
 
 def _render_entries(bundles: list[Path], wanted: Wanted, options: Options, style: _Style) -> str:

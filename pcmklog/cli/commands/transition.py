@@ -6,9 +6,9 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments, split_moment
 from pcmklog.common.lazy_regex import compile_lazily
@@ -26,7 +26,6 @@ class OutputFormat(StrEnum):
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def transition(
     words: Annotated[
         list[str],
@@ -44,7 +43,7 @@ def transition(
         ),
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Explain what the scheduler planned, and why.
 
     Example: pcmklog transition BUNDLE around f3
@@ -58,27 +57,25 @@ def transition(
 
     Exit status: 0 on success, 2 if the bundle cannot be analysed or does not contain the transition.
     """
-    with report_errors(debug=reading.debug):
-        from pcmklog.analyze import scheduler_input
-        from pcmklog.analyze import transitions as found
-        from pcmklog.query.transitions import text
+    from pcmklog.analyze import scheduler_input
+    from pcmklog.analyze import transitions as found
+    from pcmklog.query.transitions import text
 
-        bundles, rest = split_arguments(words, INPUT)
-        names, moment = split_moment([word for word in rest if word not in NOUNS], at, incident)
-        if moment is None:
-            wanted = " ".join(names)
-        elif names_incident(moment):
-            wanted = " ".join([*names, PREFIX + moment.removeprefix(PREFIX)])
+    bundles, rest = split_arguments(words, INPUT)
+    names, moment = split_moment([word for word in rest if word not in NOUNS], at, incident)
+    if moment is None:
+        wanted = " ".join(names)
+    elif names_incident(moment):
+        wanted = " ".join([*names, PREFIX + moment.removeprefix(PREFIX)])
+    else:
+        wanted = f"around {moment}"
+    with prepare_analysis(reading, formats=[fmt]) as options:
+        if fmt is OutputFormat.XML:
+            write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
+            return
+        plans = found(bundles, wanted, **options)
+    with use_pager():
+        if fmt is OutputFormat.JSON:
+            write_stdout(text.render_json(plans))
         else:
-            wanted = f"around {moment}"
-        with prepare_analysis(reading, formats=[fmt]) as options:
-            if fmt is OutputFormat.XML:
-                write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
-                return FINE
-            plans = found(bundles, wanted, **options)
-        with use_pager():
-            if fmt is OutputFormat.JSON:
-                write_stdout(text.render_json(plans))
-            else:
-                write_stdout(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))
-        return FINE
+            write_stdout(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))

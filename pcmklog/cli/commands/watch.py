@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, get_signal_exit_status, report_errors
-from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, DebugOption, RulesOption, TextOrJson
+from pcmklog.cli.app import FINE, app, get_signal_exit_status
+from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, RulesOption, TextOrJson
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import should_use_colour, write_stdout
 
@@ -53,7 +53,6 @@ def watch(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not list the logs that are being followed.")] = False,
-    debug: DebugOption = False,
 ) -> int:
     """Follow a live cluster, and report each new incident.
 
@@ -62,41 +61,40 @@ def watch(  # noqa: PLR0913 - one parameter an option
 
     Exit status: 0 after SIGTERM or at the end of standard input, 130 after Ctrl-C, 2 if there is no log to follow.
     """
-    with report_errors(debug=debug):
-        from pcmklog.cli.watch.history import IncidentHistory
-        from pcmklog.cli.watch.loop import Watcher
-        from pcmklog.cli.watch.sources import choose_state_file, detect_local_zone, open_sources
-        from pcmklog.incidents.grouping.baseline import load_baseline
-        from pcmklog.ingest.time import display
-        from pcmklog.ingest.time.dates import parse_clock_options
-        from pcmklog.query.timeline.time_parser import TimeContext, parse_time
-        from pcmklog.words import shown_in
+    from pcmklog.cli.watch.history import IncidentHistory
+    from pcmklog.cli.watch.loop import Watcher
+    from pcmklog.cli.watch.sources import choose_state_file, detect_local_zone, open_sources
+    from pcmklog.incidents.grouping.baseline import load_baseline
+    from pcmklog.ingest.time import display
+    from pcmklog.ingest.time.dates import parse_clock_options
+    from pcmklog.query.timeline.time_parser import TimeContext, parse_time
+    from pcmklog.words import shown_in
 
-        # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
-        protect_inputs(state, [path for path in (*logs, baseline) if path and not path.is_dir()])
-        zone = detect_local_zone()
-        shown = display.parse_display_zone(display_tz or zone)
-        if baseline:
-            load_baseline(baseline)  # a mistake in it is an error now, and a complaint later
-        reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
-        now = time()
-        history = IncidentHistory(state or choose_state_file(logs))
-        config = open_sources(logs, reporter.warn)
-        config.settle = settle
-        config.since = parse_time(since, TimeContext(0.0, now, {}, shown)) if since else None
-        config.options = {
-            "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
-            "given": parse_clock_options(None, [zone], []),
-            "cluster_shell": cluster_shell and cluster_shell.value,
-            "jobs": 1,
-        }  # fmt: skip
-        with shown_in(shown):
-            try:
-                Watcher(config, history, reporter).run()
-            except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
-                return FINE if get_signal_exit_status() == 128 + signal.SIGTERM else get_signal_exit_status()
-            finally:
-                reporter.finish()
+    # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
+    protect_inputs(state, [path for path in (*logs, baseline) if path and not path.is_dir()])
+    zone = detect_local_zone()
+    shown = display.parse_display_zone(display_tz or zone)
+    if baseline:
+        load_baseline(baseline)  # a mistake in it is an error now, and a complaint later
+    reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
+    now = time()
+    history = IncidentHistory(state or choose_state_file(logs))
+    config = open_sources(logs, reporter.warn)
+    config.settle = settle
+    config.since = parse_time(since, TimeContext(0.0, now, {}, shown)) if since else None
+    config.options = {
+        "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
+        "given": parse_clock_options(None, [zone], []),
+        "cluster_shell": cluster_shell and cluster_shell.value,
+        "jobs": 1,
+    }  # fmt: skip
+    with shown_in(shown):
+        try:
+            Watcher(config, history, reporter).run()
+        except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
+            return FINE if get_signal_exit_status() == 128 + signal.SIGTERM else get_signal_exit_status()
+        finally:
+            reporter.finish()
     return FINE
 
 

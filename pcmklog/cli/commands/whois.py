@@ -4,16 +4,15 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import IncidentOption, ReadOptions, TextOrJson, expand_option_groups
+from pcmklog.cli.options import IncidentOption, ReadOptions, TextOrJson
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
 
 
 @app.command()
-@expand_option_groups
 def whois(
     words: Annotated[
         list[str],
@@ -23,7 +22,7 @@ def whois(
     incident: IncidentOption = None,
     fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Show details of a node, resource, process or finding.
 
     Example: pcmklog whois BUNDLE node1
@@ -33,24 +32,22 @@ def whois(
 
     Exit status: 0 on success, 2 if the bundle is invalid or NAME is not found.
     """
-    with report_errors(debug=reading.debug):
-        bundles, rest = split_arguments(words)
-        if incident and rest:
-            raise PcmklogError(f"Name either {' '.join(rest)} or an incident, not both.")
-        rest = [incident] if incident else rest
-        if not rest and len(bundles) > 1:  # a file has this name too
-            rest = [str(bundles.pop())]
-        if not rest:
-            raise PcmklogError("Name a bundle, and then what you want to know about: pcmklog whois BUNDLE node1.")
-        from pcmklog.analyze import whois as found
-        from pcmklog.query import profiles
+    bundles, rest = split_arguments(words)
+    if incident and rest:
+        raise PcmklogError(f"Name either {' '.join(rest)} or an incident, not both.")
+    rest = [incident] if incident else rest
+    if not rest and len(bundles) > 1:  # a file has this name too
+        rest = [str(bundles.pop())]
+    if not rest:
+        raise PcmklogError("Name a bundle, and then what you want to know about: pcmklog whois BUNDLE node1.")
+    from pcmklog.analyze import whois as found
+    from pcmklog.query import profiles
 
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
-        with use_pager():
-            write_stdout(
-                profiles.render_json(known)
-                if fmt is TextOrJson.JSON
-                else profiles.render_text(known, get_terminal_width(100))
-            )
-        return FINE
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
+    with use_pager():
+        write_stdout(
+            profiles.render_json(known)
+            if fmt is TextOrJson.JSON
+            else profiles.render_text(known, get_terminal_width(100))
+        )

@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
 from pcmklog.cli.options import (
     TIME_HELP,
@@ -14,7 +14,6 @@ from pcmklog.cli.options import (
     MomentOption,
     ReadOptions,
     TextOrJson,
-    expand_option_groups,
 )
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
@@ -25,7 +24,6 @@ FILLERS = NOUNS | {"is", "was", "not", "stopped", "down", "running", "promoted",
 
 
 @app.command(epilog=TIME_HELP)
-@expand_option_groups
 def why(
     words: Annotated[
         list[str],
@@ -36,7 +34,7 @@ def why(
     incident: IncidentOption = None,
     fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
     reading: ReadOptions,
-) -> int:
+) -> None:
     """Explain why a resource stopped or a node was fenced.
 
     Example: pcmklog why BUNDLE vip
@@ -47,23 +45,21 @@ def why(
 
     Exit status: 0 on success, 2 if the bundle cannot be analysed or does not contain the name.
     """
-    with report_errors(debug=reading.debug):
-        bundles, rest = split_arguments(words)
-        if not rest and len(bundles) == 2 and re.fullmatch(r"[\w-]+", str(bundles[1])) and bundles[0].is_file():
-            rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
-        name, at = _split_words(rest, choose_moment(at, incident))
-        from pcmklog.analyze import why as ask
-        from pcmklog.query.why.text import render_json, render_text
+    bundles, rest = split_arguments(words)
+    if not rest and len(bundles) == 2 and re.fullmatch(r"[\w-]+", str(bundles[1])) and bundles[0].is_file():
+        rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
+    name, at = _split_words(rest, choose_moment(at, incident))
+    from pcmklog.analyze import why as ask
+    from pcmklog.query.why.text import render_json, render_text
 
-        with prepare_analysis(reading, bundles, [fmt]) as options:
-            answer = ask(bundles, name, at, **options)
-        with use_pager():
-            write_stdout(
-                render_json(answer)
-                if fmt is TextOrJson.JSON
-                else render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
-            )
-        return FINE
+    with prepare_analysis(reading, bundles, [fmt]) as options:
+        answer = ask(bundles, name, at, **options)
+    with use_pager():
+        write_stdout(
+            render_json(answer)
+            if fmt is TextOrJson.JSON
+            else render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
+        )
 
 
 def _split_words(words: list[str], at: str | None) -> tuple[str | None, str | None]:
