@@ -173,7 +173,7 @@ def prepare_analysis(
             "given": said,
             "jobs": reading.jobs,
             "display_tz": display_tz,
-            "cluster_shell": reading.cluster_shell and reading.cluster_shell.value,
+            "cluster_shell": reading.cluster_shell,
             "secrets": reading.show_secrets,
             "progress": progress,
             "steps": steps,

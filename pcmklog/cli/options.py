@@ -7,10 +7,9 @@ import inspect
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import MISSING, Field, dataclass, field, fields, is_dataclass
-from enum import StrEnum
 from functools import wraps
 from pathlib import Path
-from typing import Annotated, Any, get_type_hints
+from typing import Annotated, Any, Literal, get_type_hints
 
 import typer
 
@@ -60,36 +59,16 @@ TIME_HELP = (
 )
 
 
-class TextOrJson(StrEnum):
-    """The values of `--format` for the commands that have only these two formats."""
-
-    TEXT = "text"
-    JSON = "json"
-
-
-class ColourMode(StrEnum):
-    """The values of `--color`."""
-
-    AUTO = "auto"
-    ALWAYS = "always"
-    NEVER = "never"
-
-
+TextOrJson = Literal["text", "json"]
+FormatOption = Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")]
+ColourMode = Literal["auto", "always", "never"]
 ColorOption = Annotated[
     ColourMode,
     typer.Option(
         "--color", "--colour", metavar="WHEN", help="When to use colours: auto, always or never.", show_default=False
     ),
 ]
-
-
-class ClusterShell(StrEnum):
-    """The values of `--cluster-shell`."""
-
-    PCS = "pcs"
-    CRMSH = "crmsh"
-
-
+ClusterShell = Literal["pcs", "crmsh"]
 ClusterShellOption = Annotated[
     ClusterShell | None,
     typer.Option("--cluster-shell", metavar="pcs|crmsh", help="Use this tool in advice if the logs show none."),

@@ -104,7 +104,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     baseline: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Omit the findings that FILE lists as accepted.")
     ] = None,
-    color: ColorOption = ColourMode.AUTO,
+    color: ColorOption = "auto",
     reading: ReadOptions,
 ) -> int:
     """Analyse a bundle, print a summary and write reports.

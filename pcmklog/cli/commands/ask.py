@@ -35,7 +35,6 @@ from pcmklog.cli.commands.analyze import (
 from pcmklog.cli.options import (
     TIME_HELP,
     ColorOption,
-    ColourMode,
     IncidentRangeOptions,
     ReadOptions,
     check_output,
@@ -83,7 +82,7 @@ class AnswerOptions:
     no_application_lines: Annotated[
         bool, typer.Option("--no-application-lines", help="Omit application log lines unless they are evidence.")
     ] = False
-    color: ColorOption = ColourMode.AUTO
+    color: ColorOption = "auto"
 
     @property
     def to_stdout(self) -> bool:

@@ -1,8 +1,7 @@
 """`pcmklog cache`: the analyses that are kept for further commands."""
 
 import time
-from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Literal
 
 import typer
 
@@ -10,17 +9,12 @@ from pcmklog.cli.app import app
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import PcmklogError
 
-
-class Action(StrEnum):
-    """What `pcmklog cache` does."""
-
-    LIST = "list"
-    CLEAR = "clear"
+Action = Literal["list", "clear"]
 
 
 @app.command()
 def cache(
-    action: Annotated[Action, typer.Argument(metavar="[list|clear]", hidden=True)] = Action.LIST,
+    action: Annotated[Action, typer.Argument(metavar="[list|clear]", hidden=True)] = "list",
 ) -> None:
     """List or clear the cached bundles.
 
@@ -45,7 +39,7 @@ def cache(
     parts = [f"{format_count(len(entries), 'bundle')}, {megabytes:.1f} MB,"] if entries else []
     parts += [f"the logs of {format_count(len(remains), 'unfinished run')}"] if remains else []
     total = f"{' and '.join(parts)} in {folder}"
-    if action is Action.CLEAR:
+    if action == "clear":
         paths = [*(entry.path for entry in entries), *remains]
         for path in paths:
             remove_entry(path)

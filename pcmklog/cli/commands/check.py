@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis
-from pcmklog.cli.options import ColourMode, ReadOptions, TextOrJson
+from pcmklog.cli.options import FormatOption, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 
 
@@ -14,7 +14,7 @@ from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_page
 def check(
     bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
     *,
-    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
+    fmt: FormatOption = "text",
     reading: ReadOptions,
 ) -> int:
     """Check whether the cluster can survive a failure.
@@ -36,8 +36,8 @@ def check(
     with use_pager():
         write_stdout(
             checks.render_json(answer)
-            if fmt is TextOrJson.JSON
-            else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
+            if fmt == "json"
+            else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour())
         )
     if checks.count_status(answer, "failed"):
         return FAULTS

@@ -1,7 +1,6 @@
 """`pcmklog compare`: what differs between two bundles."""
 
-from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Literal
 
 import typer
 
@@ -11,13 +10,7 @@ from pcmklog.cli.options import BundleArgument, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog compare`."""
-
-    TEXT = "text"
-    MD = "md"
-    JSON = "json"
+OutputFormat = Literal["text", "md", "json"]
 
 
 @app.command()
@@ -32,7 +25,7 @@ def compare(
     ] = None,
     fmt: Annotated[
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, md or json.", show_default=False)
-    ] = OutputFormat.TEXT,
+    ] = "text",
     reading: ReadOptions,
 ) -> int:
     """Show what differs between a bad and a good bundle.

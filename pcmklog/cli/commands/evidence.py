@@ -8,6 +8,7 @@ import typer
 from pcmklog.cli.app import app, build_time_selection, prepare_analysis
 from pcmklog.cli.options import (
     TIME_HELP,
+    FormatOption,
     IncidentRangeOptions,
     NamedArgument,
     ReadOptions,
@@ -32,7 +33,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     question: Annotated[
         str, typer.Option(metavar="TEXT", help="Question for the language model.", show_default=False)
     ] = "",
-    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
+    fmt: FormatOption = "text",
     reading: ReadOptions,
 ) -> None:
     """List changes, differences, unusual lines and settings.
@@ -62,7 +63,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
         )
     named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
     with shown_in(zone):
-        if fmt is TextOrJson.JSON:
+        if fmt == "json":
             content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
         else:
             content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
@@ -75,6 +76,6 @@ def evidence(  # noqa: PLR0913 - one parameter an option
 def _check_combination(fmt: TextOrJson, question: str, *, prompt: bool, brief: bool) -> None:
     if question and not prompt:
         raise PcmklogError("--question needs --prompt.")
-    if fmt is TextOrJson.JSON and (prompt or brief):
+    if fmt == "json" and (prompt or brief):
         option = "--prompt" if prompt else "--brief"
         raise PcmklogError(f"{option} writes text, and cannot be used with --format json.")

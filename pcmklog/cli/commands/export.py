@@ -1,9 +1,8 @@
 """`pcmklog export`: a bundle for other tools."""
 
 import sys
-from enum import StrEnum
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Literal
 
 import typer
 
@@ -13,27 +12,18 @@ from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
+ExportFormat = Literal["perfetto", "timesketch", "lnav", "sarif", "parquet", "sqlite"]
+"""Each is a module of `pcmklog.query.export`."""
 
-class ExportFormat(StrEnum):
-    """The formats of `pcmklog export`, each a module of `pcmklog.query.export`."""
-
-    PERFETTO = "perfetto"
-    TIMESKETCH = "timesketch"
-    LNAV = "lnav"
-    SARIF = "sarif"
-    PARQUET = "parquet"
-    SQLITE = "sqlite"
-
-
-FOLDERS = frozenset({ExportFormat.LNAV, ExportFormat.PARQUET})
-BINARY = frozenset({ExportFormat.PERFETTO, ExportFormat.SQLITE})
+FOLDERS = frozenset({"lnav", "parquet"})
+BINARY = frozenset({"perfetto", "sqlite"})
 NEXT = {
-    ExportFormat.PERFETTO: "Open {} at https://ui.perfetto.dev.",
-    ExportFormat.TIMESKETCH: "Upload {} to a sketch; its name has to end with .jsonl.",
-    ExportFormat.LNAV: "Open it: lnav -I {0} {0}/merged.jsonl",
-    ExportFormat.SARIF: "Written: {}",
-    ExportFormat.PARQUET: "Written: {}, a file for each view.",
-    ExportFormat.SQLITE: "Open it in a browser: datasette {}",
+    "perfetto": "Open {} at https://ui.perfetto.dev.",
+    "timesketch": "Upload {} to a sketch; its name has to end with .jsonl.",
+    "lnav": "Open it: lnav -I {0} {0}/merged.jsonl",
+    "sarif": "Written: {}",
+    "parquet": "Written: {}, a file for each view.",
+    "sqlite": "Open it in a browser: datasette {}",
 }
 
 

@@ -3,10 +3,9 @@
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from enum import StrEnum
 from functools import partial
 from itertools import chain
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
@@ -30,12 +29,7 @@ if TYPE_CHECKING:
     from pcmklog.timeline import Wanted
 
 
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog lines`."""
-
-    TEXT = "text"
-    JSON = "json"
-    CSV = "csv"
+OutputFormat = Literal["text", "json", "csv"]
 
 
 @app.command(epilog=TIME_HELP)
@@ -61,7 +55,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
     ] = None,
     fmt: Annotated[
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, json or csv.", show_default=False)
-    ] = OutputFormat.TEXT,
+    ] = "text",
     reading: ReadOptions,
 ) -> None:
     """Show the log lines of all nodes, sorted by time.
@@ -78,7 +72,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
 
     if limit and count:
         raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
-    if brief and (count or source or fmt is not OutputFormat.TEXT):
+    if brief and (count or source or fmt != "text"):
         raise PcmklogError("--brief writes compact text, so it cannot be used with --count, --source or --format.")
     bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
     wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
@@ -91,7 +85,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
         return
     if brief:
         shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
-    elif fmt is not OutputFormat.TEXT:
+    elif fmt != "text":
         from pcmklog.query.timeline.line_tables import render_line_table
 
         shown = partial(render_line_table, fmt=fmt)
@@ -105,7 +99,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
     every = condense_lines(every) if brief else every
     with use_pager():
         all(map(write_stdout, shown(limiter.apply(drop_copies(every) if unique else every))))
-        write_advice = write_stdout if fmt is OutputFormat.TEXT else sys.stderr.write  # a table stays valid
+        write_advice = write_stdout if fmt == "text" else sys.stderr.write  # a table stays valid
         if advice := limiter.describe_rest():
             write_advice(advice)
     save_name_map(reading, options["redact"])
@@ -141,4 +135,4 @@ def _render_counts(counted: LineCounts, fmt: OutputFormat) -> Iterator[str]:
     from pcmklog.query.timeline.counts import render_histogram
     from pcmklog.query.timeline.line_tables import render_count_table
 
-    return render_histogram(counted) if fmt is OutputFormat.TEXT else render_count_table(counted, fmt)
+    return render_histogram(counted) if fmt == "text" else render_count_table(counted, fmt)

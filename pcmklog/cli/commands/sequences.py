@@ -1,8 +1,7 @@
 """`pcmklog sequences`: the startups and shutdowns of the nodes, or the steps of one."""
 
 from dataclasses import replace
-from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Literal
 
 import typer
 
@@ -13,14 +12,7 @@ from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
 
-
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog sequences`."""
-
-    TEXT = "text"
-    JSON = "json"
-    CSV = "csv"
-    MD = "md"
+OutputFormat = Literal["text", "json", "csv", "md"]
 
 
 @app.command(epilog=TIME_HELP)
@@ -31,7 +23,7 @@ def sequences(
     fmt: Annotated[
         OutputFormat,
         typer.Option("--format", "-f", metavar="FORMAT", help="text, json, csv or md.", show_default=False),
-    ] = OutputFormat.TEXT,
+    ] = "text",
     reading: ReadOptions,
 ) -> None:
     """List startups and shutdowns, or show the steps of one.

@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import app, prepare_analysis, save_name_map
-from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, TextOrJson
+from pcmklog.cli.options import TIME_HELP, FormatOption, IncidentOption, MomentOption, ReadOptions
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import split_moment
 from pcmklog.common.lazy_regex import compile_lazily
@@ -34,7 +34,7 @@ def show(  # noqa: PLR0913 - one parameter an option
     diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
     at: MomentOption = None,
     incident: IncidentOption = None,
-    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
+    fmt: FormatOption = "text",
     reading: ReadOptions,
 ) -> None:
     """Show a cited line, a file, or the configuration.
@@ -59,7 +59,7 @@ def show(  # noqa: PLR0913 - one parameter an option
     with prepare_analysis(reading, bundles, [fmt]) as options:
         shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
     with use_pager():
-        all(map(write_stdout, (output.render_json if fmt is TextOrJson.JSON else output.render_text)(shown)))
+        all(map(write_stdout, (output.render_json if fmt == "json" else output.render_text)(shown)))
     save_name_map(reading, options["redact"])
 
 

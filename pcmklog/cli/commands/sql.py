@@ -3,10 +3,9 @@
 import os
 import sys
 from contextlib import nullcontext
-from enum import StrEnum
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
@@ -22,13 +21,7 @@ if TYPE_CHECKING:
     from pcmklog.report.output.writer import OutputWriter
 
 
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog sql`."""
-
-    TABLE = "table"
-    CSV = "csv"
-    JSON = "json"
-    PARQUET = "parquet"
+OutputFormat = Literal["table", "csv", "json", "parquet"]
 
 
 @app.command()
@@ -41,7 +34,7 @@ def sql(
     fmt: Annotated[
         OutputFormat,
         typer.Option("--format", "-f", metavar="FORMAT", help="table, csv, json or parquet.", show_default=False),
-    ] = OutputFormat.TABLE,
+    ] = "table",
     output: FileOption = None,
     reading: ReadOptions,
 ) -> None:
@@ -60,7 +53,7 @@ def sql(
     from pcmklog.report.output.stamps import hash_location
 
     bundles, question = _parted(words)
-    if fmt is OutputFormat.PARQUET and output is None:
+    if fmt == "parquet" and output is None:
         raise PcmklogError("A terminal cannot show Parquet: write it to a file with --output.")
     protect_inputs(output, list_input_paths(bundles, reading))
     if question is None and not sys.stdin.isatty():
@@ -123,7 +116,7 @@ def _write(known: SqlSession, question: str, fmt: str, output: Path | None, writ
             all(write_stdout(text) for answer in known.ask(question) for text in format_result(answer, fmt, width))
         return
     with writer.open_file(output) as stream:
-        if fmt == OutputFormat.PARQUET:
+        if fmt == "parquet":
             stream.writelines(known.parquet(question))
             return
         for answer in known.ask(question):

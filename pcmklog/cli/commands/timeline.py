@@ -1,9 +1,8 @@
 """`pcmklog timeline`: what happened in the cluster, or the messages of the nodes side by side."""
 
 from dataclasses import replace
-from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, NamedTuple, cast
+from typing import TYPE_CHECKING, Annotated, Literal, NamedTuple, cast
 
 import typer
 
@@ -12,7 +11,6 @@ from pcmklog.cli.app import app, build_line_selection, prepare_analysis
 from pcmklog.cli.options import (
     TIME_HELP,
     ColorOption,
-    ColourMode,
     FileOption,
     FilterOptions,
     NamedArgument,
@@ -31,15 +29,7 @@ if TYPE_CHECKING:
     from pcmklog.timeline import Wanted
 
 
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog timeline`."""
-
-    TEXT = "text"
-    CSV = "csv"
-    JSON = "json"
-    MD = "md"
-    SVG = "svg"
-    PNG = "png"
+OutputFormat = Literal["text", "csv", "json", "md", "svg", "png"]
 
 
 class _Style(NamedTuple):
@@ -62,10 +52,10 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     fmt: Annotated[
         OutputFormat,
         typer.Option("--format", "-f", metavar="FORMAT", help="text, csv, json, md, svg or png.", show_default=False),
-    ] = OutputFormat.TEXT,
+    ] = "text",
     output: FileOption = None,
     width: Annotated[int | None, typer.Option(min=40, metavar="COLUMNS", help="Width of the output.")] = None,
-    color: ColorOption = ColourMode.AUTO,
+    color: ColorOption = "auto",
     reading: ReadOptions,
 ) -> None:
     """List the boots, fencings, outages and other events.
@@ -81,7 +71,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     wanted = build_line_selection(chosen, names)
     check_output([fmt], to_stdout=output is None)
     protect_inputs(output, list_input_paths(bundles, reading))
-    shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
+    shown = should_use_colour(color) and (output is None or color == "always")
     writer = make_writer(bundles, reading)
     with prepare_analysis(reading, bundles, [fmt]) as options:
         options["on_read"] = writer.identify if output else None
@@ -89,7 +79,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
             content: str | bytes = _render_story(
                 bundles, incident, fmt, options, width=width or get_terminal_width(120), colour=shown
             )
-        elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
+        elif fmt in ("svg", "png"):
             content = picture(bundles, wanted, fmt, **options)
         else:
             style = _Style(fmt, width or get_terminal_width(160), shown)
@@ -104,7 +94,7 @@ def _render_entries(bundles: list[Path], wanted: Wanted, options: Options, style
     from pcmklog.analyze import read_chronicle
     from pcmklog.query.chronicle.formats import render_chronicle
 
-    is_for_reading = style.fmt in (OutputFormat.TEXT, OutputFormat.MD)
+    is_for_reading = style.fmt in ("text", "md")
     chronicle = read_chronicle(bundles, wanted, options, folds_repeats=is_for_reading)
     if chronicle.names and not chronicle.rows:
         words.raise_no_match(chronicle.names)
@@ -135,7 +125,7 @@ def _write_content(content: str | bytes, output: Path | None, writer: OutputWrit
 
 def _name_incident(chosen: FilterOptions, names: list[str], fmt: OutputFormat) -> str | None:
     """Return the id that stands beside --story, if any; raise PcmklogError for what cannot be used with it."""
-    if fmt not in (OutputFormat.TEXT, OutputFormat.MD, OutputFormat.JSON):
+    if fmt not in ("text", "md", "json"):
         raise PcmklogError(f"--story cannot be written as {fmt}: choose text, md or json.")
     ids = [*filter(None, [chosen.around]), *names]
     if len(ids) > 1 or replace(chosen, around=None) != FilterOptions():
@@ -161,9 +151,9 @@ def _render_story(
         report, _ = assemble_in_steps(done.keep_incident(incident), None)
         story.add_story_paths(report, done.store.sources)
         shown = cast("Report", clean.report(dict(report))) if clean else report
-        if fmt is OutputFormat.JSON:
+        if fmt == "json":
             return json_view.render(story.tell_incident(shown, incident.id))
         document = story.build_story_document(shown, incident.id)
-        if fmt is OutputFormat.MD:
+        if fmt == "md":
             return render_markdown(document, level=2)
         return render_document(document, width, colour=colour)

@@ -1,8 +1,7 @@
 """`pcmklog transition`: what the scheduler planned, and why."""
 
-from enum import StrEnum
 from shlex import join
-from typing import Annotated
+from typing import Annotated, Literal
 
 import typer
 
@@ -17,12 +16,7 @@ from pcmklog.query.incident_names import PREFIX, names_incident
 INPUT = compile_lazily(r"(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 
 
-class OutputFormat(StrEnum):
-    """The output formats of `pcmklog transition`."""
-
-    TEXT = "text"
-    JSON = "json"
-    XML = "xml"
+OutputFormat = Literal["text", "json", "xml"]
 
 
 @app.command(epilog=TIME_HELP)
@@ -41,7 +35,7 @@ def transition(
         typer.Option(
             "--format", "-f", metavar="FORMAT", help="text, json, or xml for crm_simulate.", show_default=False
         ),
-    ] = OutputFormat.TEXT,
+    ] = "text",
     reading: ReadOptions,
 ) -> None:
     """Explain what the scheduler planned, and why.
@@ -70,12 +64,12 @@ def transition(
     else:
         wanted = f"around {moment}"
     with prepare_analysis(reading, formats=[fmt]) as options:
-        if fmt is OutputFormat.XML:
+        if fmt == "xml":
             write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
             return
         plans = found(bundles, wanted, **options)
     with use_pager():
-        if fmt is OutputFormat.JSON:
+        if fmt == "json":
             write_stdout(text.render_json(plans))
         else:
             write_stdout(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))

@@ -32,7 +32,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         typer.Option(
             "--format", "-f", metavar="FORMAT", help="text, or json (one object per line).", show_default=False
         ),
-    ] = TextOrJson.TEXT,
+    ] = "text",
     command: Annotated[
         str | None, typer.Option("--exec", metavar="COMMAND", help="Run COMMAND for each report, passing it as JSON.")
     ] = None,
@@ -50,7 +50,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         str | None, typer.Option(metavar="ZONE", help="Show times in a time zone other than this machine's.")
     ] = None,
     cluster_shell: ClusterShellOption = None,
-    color: ColorOption = ColourMode.AUTO,
+    color: ColorOption = "auto",
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not list the logs that are being followed.")] = False,
 ) -> int:
@@ -85,7 +85,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
     config.options = {
         "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
         "given": parse_clock_options(None, [zone], []),
-        "cluster_shell": cluster_shell and cluster_shell.value,
+        "cluster_shell": cluster_shell,
         "jobs": 1,
     }  # fmt: skip
     with shown_in(shown):
@@ -120,9 +120,7 @@ class _ConsoleReporter:
         """Writes an event at once; False where nobody reads."""
         from pcmklog.cli.watch.notify import format_json, format_text
 
-        read = write_stdout(
-            format_json(event) if self._fmt is TextOrJson.JSON else format_text(event, colour=self._colour)
-        )
+        read = write_stdout(format_json(event) if self._fmt == "json" else format_text(event, colour=self._colour))
         if self._command:
             self._command(event)
         return read or self._command is not None

@@ -6,7 +6,7 @@ import typer
 
 from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import IncidentOption, ReadOptions, TextOrJson
+from pcmklog.cli.options import FormatOption, IncidentOption, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
@@ -20,7 +20,7 @@ def whois(
     ],
     *,
     incident: IncidentOption = None,
-    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
+    fmt: FormatOption = "text",
     reading: ReadOptions,
 ) -> None:
     """Show details of a node, resource, process or finding.
@@ -47,7 +47,5 @@ def whois(
         known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
     with use_pager():
         write_stdout(
-            profiles.render_json(known)
-            if fmt is TextOrJson.JSON
-            else profiles.render_text(known, get_terminal_width(100))
+            profiles.render_json(known) if fmt == "json" else profiles.render_text(known, get_terminal_width(100))
         )

@@ -9,11 +9,10 @@ from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
 from pcmklog.cli.options import (
     TIME_HELP,
-    ColourMode,
+    FormatOption,
     IncidentOption,
     MomentOption,
     ReadOptions,
-    TextOrJson,
 )
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
@@ -32,7 +31,7 @@ def why(
     *,
     at: MomentOption = None,
     incident: IncidentOption = None,
-    fmt: Annotated[TextOrJson, typer.Option("--format", "-f", help="Output format.")] = TextOrJson.TEXT,
+    fmt: FormatOption = "text",
     reading: ReadOptions,
 ) -> None:
     """Explain why a resource stopped or a node was fenced.
@@ -57,8 +56,8 @@ def why(
     with use_pager():
         write_stdout(
             render_json(answer)
-            if fmt is TextOrJson.JSON
-            else render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
+            if fmt == "json"
+            else render_text(answer, get_terminal_width(100), colour=should_use_colour())
         )
 
 
