@@ -76,3 +76,9 @@ def use_pager() -> Iterator[None]:
         os.close(terminal)
         pager.wait()
         signal.signal(signal.SIGINT, before)
+
+
+def write_paged(text: str | bytes) -> None:
+    """Write a complete answer to standard output, through the pager."""
+    with use_pager():
+        write_stdout(text)

@@ -7,7 +7,7 @@ import typer
 
 from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis
 from pcmklog.cli.options import FormatOption, ReadOptions
-from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, should_use_colour, write_paged
 
 
 @app.command()
@@ -33,12 +33,8 @@ def check(
 
     with prepare_analysis(reading, bundles, [fmt]) as options:
         answer = check_bundle(bundles, **options)
-    with use_pager():
-        write_stdout(
-            checks.render_json(answer)
-            if fmt == "json"
-            else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour())
-        )
+    width, colour = get_terminal_width(100), should_use_colour()
+    write_paged(checks.render_json(answer) if fmt == "json" else checks.render_text(answer, width, colour=colour))
     if checks.count_status(answer, "failed"):
         return FAULTS
     return FAILED if answer["unread"] else FINE

@@ -7,7 +7,7 @@ import typer
 from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.exit_status import get_exit_status
 from pcmklog.cli.options import BundleArgument, ReadOptions
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, write_paged
 from pcmklog.model import PcmklogError
 
 OutputFormat = Literal["text", "md", "json"]
@@ -48,6 +48,5 @@ def compare(
         raise PcmklogError(message)
     with prepare_analysis(reading, formats=[fmt]) as options:
         found = compared(bundles, (sequence, other) if sequence and other else None, **options)
-    with use_pager():
-        write_stdout(render(found, fmt, width=get_terminal_width(100)))
+    write_paged(render(found, fmt, width=get_terminal_width(100)))
     return get_exit_status([found["a"]["status"], found["b"]["status"]])

@@ -14,7 +14,7 @@ from pcmklog.cli.options import (
     ReadOptions,
     TextOrJson,
 )
-from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.cli.terminal import write_paged
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 
@@ -69,8 +69,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
     if prompt:
         content = write_prompt(content, found["heading"], found["question"], zone.name)
-    with use_pager():
-        write_stdout(content)
+    write_paged(content)
 
 
 def _check_combination(fmt: TextOrJson, question: str, *, prompt: bool, brief: bool) -> None:

@@ -7,7 +7,7 @@ import typer
 
 from pcmklog.cli.app import FAILED, FINE, app
 from pcmklog.cli.options import ClusterShellOption, RulesOption
-from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.cli.terminal import write_paged
 from pcmklog.model import PcmklogError
 
 DETAILS = (
@@ -51,10 +51,8 @@ def explain(
         raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
     checks = load_rules(rules)
     if page := describe_name(text, checks, cluster_shell):
-        with use_pager():
-            write_stdout(page)
+        write_paged(page)
         return FINE
     found = [*explained(text, load_messages(rules), checks, cluster_shell)]
-    with use_pager():
-        write_stdout("\n".join(map(format_explanation, found)))
+    write_paged("\n".join(map(format_explanation, found)))
     return FINE if any(each.is_known for each in found) else FAILED

@@ -7,7 +7,7 @@ import typer
 from pcmklog.cli.app import HELP, PLAIN, CommandSet, app
 from pcmklog.cli.brief import BriefGroup
 from pcmklog.cli.options import ClusterShellOption, RulesOption
-from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.cli.terminal import write_paged
 
 rules_app = CommandSet(cls=BriefGroup, help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
 app.add_typer(rules_app, name="rules")
@@ -19,8 +19,7 @@ def rules_list(*, rules: RulesOption = []) -> None:  # noqa: B006 - typer copies
     from pcmklog.rule import rules as all_rules
 
     listed = "".join(f"{r.code}  {r.severity:8}  {r.name}: {r.summary}\n" for r in all_rules(rules))
-    with use_pager():
-        write_stdout(listed)
+    write_paged(listed)
 
 
 @rules_app.command("show")
@@ -38,8 +37,7 @@ def rules_show(
     from pcmklog.rule import rules as all_rules
 
     page = describe_rule(code, all_rules(rules), cluster_shell)
-    with use_pager():
-        write_stdout(page)
+    write_paged(page)
 
 
 @rules_app.command("problems")
@@ -54,5 +52,4 @@ def rules_problems(*, rules: RulesOption = []) -> None:  # noqa: B006 - typer co
 
     all_rules(rules)
     listed = "".join(f"{one.kind:8}  {one.id}: {flatten_text(one.title)}\n" for one in list_problems())
-    with use_pager():
-        write_stdout(listed)
+    write_paged(listed)

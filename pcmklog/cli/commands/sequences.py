@@ -7,7 +7,7 @@ import typer
 
 from pcmklog.cli.app import app, build_time_selection, prepare_analysis
 from pcmklog.cli.options import TIME_HELP, NamedArgument, NodeRangeOptions, ReadOptions
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, write_paged
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
@@ -44,5 +44,4 @@ def sequences(
         raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
     with prepare_analysis(reading, bundles, [fmt]) as options:
         answer = analyze.sequences(bundles, next(iter(names), None), build_time_selection(window), **options)
-    with use_pager():
-        write_stdout(render_sequences(answer, fmt, get_terminal_width(100)))
+    write_paged(render_sequences(answer, fmt, get_terminal_width(100)))

@@ -18,14 +18,13 @@ from pcmklog.cli.options import (
     check_output,
 )
 from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
-from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, should_use_colour, write_paged
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID
 
 if TYPE_CHECKING:
     from pcmklog.query.options import Options
     from pcmklog.report.data.types import Report
-    from pcmklog.report.output.writer import OutputWriter
     from pcmklog.timeline import Wanted
 
 
@@ -87,7 +86,10 @@ def timeline(  # noqa: PLR0913 - one parameter an option
                 content = _render_messages(bundles, wanted, options, style, chosen, names)
             else:
                 content = _render_entries(bundles, wanted, options, style)
-    _write_content(content, output, writer)
+    if output is None:
+        write_paged(content)
+    else:
+        writer.write_file(output, content if isinstance(content, bytes) else content.encode("utf-8", "replace"))
 
 
 def _render_entries(bundles: list[Path], wanted: Wanted, options: Options, style: _Style) -> str:
@@ -113,14 +115,6 @@ def _render_messages(
     if names and not (found.entries or found.left_out):
         words.raise_no_match(names)
     return render(found, style.fmt, colour=style.has_colour, width=style.width, brief=brief)
-
-
-def _write_content(content: str | bytes, output: Path | None, writer: OutputWriter) -> None:
-    if output is None:
-        with use_pager():
-            write_stdout(content)
-    else:
-        writer.write_file(output, content if isinstance(content, bytes) else content.encode("utf-8", "replace"))
 
 
 def _name_incident(chosen: FilterOptions, names: list[str], fmt: OutputFormat) -> str | None:

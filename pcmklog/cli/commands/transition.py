@@ -8,7 +8,7 @@ import typer
 from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
 from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, write_paged, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments, split_moment
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.query.incident_names import PREFIX, names_incident
@@ -68,8 +68,7 @@ def transition(
             write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
             return
         plans = found(bundles, wanted, **options)
-    with use_pager():
-        if fmt == "json":
-            write_stdout(text.render_json(plans))
-        else:
-            write_stdout(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))
+    if fmt == "json":
+        write_paged(text.render_json(plans))
+    else:
+        write_paged(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))

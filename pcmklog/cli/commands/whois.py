@@ -7,7 +7,7 @@ import typer
 from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.names import complete_name
 from pcmklog.cli.options import FormatOption, IncidentOption, ReadOptions
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, write_paged
 from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
 
@@ -45,7 +45,4 @@ def whois(
 
     with prepare_analysis(reading, bundles, [fmt]) as options:
         known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
-    with use_pager():
-        write_stdout(
-            profiles.render_json(known) if fmt == "json" else profiles.render_text(known, get_terminal_width(100))
-        )
+    write_paged(profiles.render_json(known) if fmt == "json" else profiles.render_text(known, get_terminal_width(100)))

@@ -14,7 +14,7 @@ from pcmklog.cli.options import (
     MomentOption,
     ReadOptions,
 )
-from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
+from pcmklog.cli.terminal import get_terminal_width, should_use_colour, write_paged
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import choose_moment
@@ -53,12 +53,8 @@ def why(
 
     with prepare_analysis(reading, bundles, [fmt]) as options:
         answer = ask(bundles, name, at, **options)
-    with use_pager():
-        write_stdout(
-            render_json(answer)
-            if fmt == "json"
-            else render_text(answer, get_terminal_width(100), colour=should_use_colour())
-        )
+    width, colour = get_terminal_width(100), should_use_colour()
+    write_paged(render_json(answer) if fmt == "json" else render_text(answer, width, colour=colour))
 
 
 def _split_words(words: list[str], at: str | None) -> tuple[str | None, str | None]:
