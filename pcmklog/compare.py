@@ -4,7 +4,6 @@ What differs is put into tables, each with a title, heads and rows; text and Mar
 matched by code and node, or by code alone where the nodes of the two bundles have other names, never by time.
 """
 
-import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -17,6 +16,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.text_fit import shorten
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.model import PcmklogError
+from pcmklog.query.data_formats import format_json
 from pcmklog.query.examined import Examined
 from pcmklog.query.sequences.answer import describe_tables
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
@@ -120,7 +120,7 @@ def tabulate_sequences(done: Examined, report: Report, first: str, second: str) 
 def render(compared: Row, fmt: str, width: int = 80) -> str:
     """Format a comparison as `text`, `md` (Markdown) or `json`."""
     if fmt == "json":
-        return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
+        return format_json(compared, indent=2)
     return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
 
 

@@ -1,6 +1,5 @@
 """The answer of `pcmklog check`: one dictionary, and its text."""
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -14,7 +13,6 @@ from pcmklog.query.answer_writer import render_blocks
 from pcmklog.query.changed_options import list_changed_options
 from pcmklog.query.check_text import write_checks
 from pcmklog.query.examined import Examined
-from pcmklog.report import wording
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.next_step import find_first_safe_step
@@ -186,11 +184,6 @@ def count_status(answer: Mapping[str, Any], *statuses: str) -> int:
 
 
 # ---------------------------------------------------------------------- views
-
-
-def render_json(answer: Mapping[str, Any]) -> str:
-    """Render the results of the checks as JSON."""
-    return wording.escape_json_controls(json.dumps(answer, indent=1, ensure_ascii=False)) + "\n"
 
 
 def render_text(answer: Mapping[str, Any], width: int, *, colour: bool = False) -> str:

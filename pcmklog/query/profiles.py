@@ -1,13 +1,13 @@
 """What is known of a name, for a terminal and as JSON."""
 
-import json
 from collections.abc import Sequence
 from typing import Any
 
 from pcmklog.common.text_fit import wrap
 from pcmklog.ingest.time.raw_lines import RawLine
+from pcmklog.query.data_formats import format_json
 from pcmklog.query.whois import Profile, ProfileEntry
-from pcmklog.report.wording import escape_json_controls, flatten_text
+from pcmklog.report.wording import flatten_text
 from pcmklog.words import COMMAND, Zone, format_iso, local
 
 MOST = 40  # moments of a chapter on a terminal
@@ -23,10 +23,7 @@ def render_text(profiles: Sequence[Profile], width: int) -> str:
 
 def render_json(profiles: Sequence[Profile]) -> str:
     """Render the profiles of `pcmklog whois` as JSON, in full."""
-    return (
-        escape_json_controls(json.dumps([_document(profile) for profile in profiles], indent=1, ensure_ascii=False))
-        + "\n"
-    )
+    return format_json([_document(profile) for profile in profiles])
 
 
 def _text(profile: Profile, width: int) -> str:

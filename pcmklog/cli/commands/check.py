@@ -30,11 +30,12 @@ def check(
     """
     from pcmklog.analyze import check as check_bundle
     from pcmklog.query import checks
+    from pcmklog.query.data_formats import format_json
 
     with prepare_analysis(reading, bundles, [fmt]) as options:
         answer = check_bundle(bundles, **options)
     width, colour = get_terminal_width(100), should_use_colour()
-    write_paged(checks.render_json(answer) if fmt == "json" else checks.render_text(answer, width, colour=colour))
+    write_paged(format_json(answer) if fmt == "json" else checks.render_text(answer, width, colour=colour))
     if checks.count_status(answer, "failed"):
         return FAULTS
     return FAILED if answer["unread"] else FINE

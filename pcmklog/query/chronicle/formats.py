@@ -1,11 +1,9 @@
 """Write the rows of the timeline as text, Markdown, CSV or JSON."""
 
-import csv
-import io
-import json
 from typing import Any, cast
 
 from pcmklog.query.chronicle.select import Chronicle
+from pcmklog.query.data_formats import format_csv, format_json
 from pcmklog.report.blocks.model import Document, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.types import Report
@@ -14,7 +12,7 @@ from pcmklog.report.narrative.entries import spell_prose
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.parts.events import write_event_table
 from pcmklog.report.text.document import render_document as render_text
-from pcmklog.report.wording import escape_csv_cell, escape_json_controls, get_zone_name
+from pcmklog.report.wording import get_zone_name
 from pcmklog.words import format_iso, local, shown_in
 
 SCHEMA = "pcmklog.timeline/2"
@@ -25,7 +23,7 @@ NO_ENTRIES = "The timeline has no event here. To see the log messages of this pe
 def render_chronicle(chronicle: Chronicle, fmt: str, *, width: int, colour: bool = False) -> str:
     """Return the timeline as `text`, `md`, `csv` or `json`."""
     if fmt == "json":
-        return escape_json_controls(json.dumps(serialize_chronicle(chronicle), indent=1, ensure_ascii=False)) + "\n"
+        return format_json(serialize_chronicle(chronicle))
     if fmt == "csv":
         return _render_csv(chronicle)
     with shown_in(chronicle.zone):
@@ -63,15 +61,13 @@ def _serialize_row(row: EventLine) -> dict[str, Any]:
 
 
 def _render_csv(chronicle: Chronicle) -> str:
-    out = io.StringIO()
-    table = csv.writer(out, lineterminator="\n")
-    table.writerow(CSV_HEADS)
+    table = []
     for row in chronicle.rows:
         line = row["line"] or {}
         cells = _serialize_row(row) | {"file": line.get("file"), "line": line.get("line")}
         cells["is_routine"] = "true" if row["is_routine"] else "false"
-        table.writerow([escape_csv_cell(cells[head]) for head in CSV_HEADS])
-    return out.getvalue()
+        table.append([cells[head] for head in CSV_HEADS])
+    return format_csv([CSV_HEADS, *table])
 
 
 def _build_document(chronicle: Chronicle) -> Document:

@@ -1,14 +1,14 @@
 """SARIF 2.1.0: the findings with their rules and proofs, for code scanning pages and editors."""
 
-import json
 from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote
 
+from pcmklog.query.data_formats import format_json
 from pcmklog.query.export import ExportSource, Files
 from pcmklog.report.facts import get_advice
 from pcmklog.report.upstream import Documentation, find_documentation, find_pacemaker_release
-from pcmklog.report.wording import escape_controls, escape_json_controls
+from pcmklog.report.wording import escape_controls
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 LEVELS = {"critical": "error", "error": "error", "warning": "warning", "info": "note"}
@@ -16,8 +16,7 @@ LEVELS = {"critical": "error", "error": "error", "warning": "warning", "info": "
 
 def files(case: ExportSource) -> Files:
     """Yield the findings as one SARIF file."""
-    log = escape_json_controls(json.dumps(_log(case.report()), ensure_ascii=False, indent=1))
-    yield "", iter([f"{log}\n".encode("utf-8", "replace")])
+    yield "", iter([format_json(_log(case.report())).encode("utf-8", "replace")])
 
 
 def _log(report: Mapping[str, Any]) -> dict[str, Any]:

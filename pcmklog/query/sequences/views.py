@@ -1,11 +1,10 @@
 """Format the answer of `pcmklog sequences` as text, Markdown, CSV or JSON."""
 
-import csv
-import io
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
+from pcmklog.query.data_formats import format_csv
 from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.blocks.model import plain
@@ -238,10 +237,7 @@ def _format_table(rows: Sequence[Cells]) -> Iterator[str]:
 def _write_csv(answer: Row) -> str:
     columns: Sequence[str] = STEP_COLUMNS if "steps" in answer else LIST_COLUMNS
     rows = map(_flatten_step, answer["steps"]) if "steps" in answer else answer["sequences"]
-    out = io.StringIO()
-    cells = ([wording.escape_csv_cell(row.get(key)) for key in columns] for row in rows)
-    csv.writer(out, lineterminator="\n").writerows([columns, *cells])
-    return out.getvalue()
+    return format_csv([columns, *(map(row.get, columns) for row in rows)])
 
 
 def _flatten_step(step: Row) -> Row:

@@ -4,8 +4,6 @@ The table is not `rich.table`, which needs all rows before it prints one and sha
 million rows stream into a pager, and the widest columns give way first.
 """
 
-import csv
-import io
 import json
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, timedelta
@@ -15,8 +13,9 @@ from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
+from pcmklog.query.data_formats import format_csv
 from pcmklog.query.sql.questions import QueryResult
-from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
+from pcmklog.report.wording import escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
 
 SAMPLE = 1000  # rows that the widths of columns are taken from
@@ -31,13 +30,9 @@ def format_result(answer: QueryResult, fmt: str, width: int | None = None) -> It
 
 
 def _csv(answer: QueryResult, _: int | None) -> Iterator[str]:
-    heads: list[Any] = [list(map(escape_csv_cell, answer.names))]
-    for batch in chain([heads], answer.batches):
-        out = io.StringIO()
-        csv.writer(out, lineterminator="\n").writerows(
-            [escape_csv_cell(_plain(value)) for value in row] for row in batch
-        )
-        yield out.getvalue()
+    yield format_csv([answer.names])
+    for batch in answer.batches:
+        yield format_csv(map(_plain, row) for row in batch)
 
 
 def _json(answer: QueryResult, _: int | None) -> Iterator[str]:

@@ -1,14 +1,13 @@
 """Write log lines, or their counts, as JSON or CSV, in pieces, since there can be millions."""
 
-import csv
-import io
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 
 from pcmklog.ingest.time.raw_lines import RawLine
+from pcmklog.query.data_formats import format_csv
 from pcmklog.query.timeline.counts import LineCounts
-from pcmklog.report.wording import escape_csv_cell, escape_json_controls
+from pcmklog.report.wording import escape_json_controls
 from pcmklog.words import format_iso
 
 SCHEMA = "pcmklog.lines/1"
@@ -44,6 +43,4 @@ def _write_json(key: str, heads: Sequence[str], rows: Rows) -> Iterator[str]:
 
 def _write_csv(rows: Rows) -> Iterator[str]:
     while piece := [*islice(rows, PIECE_ROWS)]:
-        text = io.StringIO()
-        csv.writer(text, lineterminator="\n").writerows(map(escape_csv_cell, row) for row in piece)
-        yield text.getvalue()
+        yield format_csv(piece)

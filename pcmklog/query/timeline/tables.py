@@ -1,13 +1,11 @@
 """The timeline as CSV, JSON and Markdown: the same entries, uncut, with both stamps."""
 
-import csv
-import io
-import json
 from typing import Any
 
 from pcmklog.model import DatedFinding, Finding
+from pcmklog.query.data_formats import format_csv, format_json
 from pcmklog.query.timeline.entries import Timeline, TimelineEntry
-from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text
+from pcmklog.report.wording import flatten_text
 from pcmklog.words import Zone, format_iso, local
 
 HEADS = (
@@ -18,13 +16,8 @@ HEADS = (
 
 def render_csv(timeline: Timeline) -> str:
     """Render a timeline as CSV, with an apostrophe before anything that a spreadsheet would take for a formula."""
-    out = io.StringIO()
-    rows = csv.writer(out, lineterminator="\n")
-    rows.writerow(HEADS)
-    for entry in timeline.entries:
-        row = _row(entry) | {"findings": " ".join(entry.findings)}
-        rows.writerow([escape_csv_cell(row[name]) for name in HEADS])
-    return out.getvalue()
+    rows = (_row(entry) | {"findings": " ".join(entry.findings)} for entry in timeline.entries)
+    return format_csv([HEADS, *([row[name] for name in HEADS] for row in rows)])
 
 
 def render_json(timeline: Timeline) -> str:
@@ -44,7 +37,7 @@ def render_json(timeline: Timeline) -> str:
         },
         "left_out": {"of_less_severity": timeline.left_out, "without_time": timeline.timeless},
     }
-    return escape_json_controls(json.dumps(whole, indent=1, ensure_ascii=False)) + "\n"
+    return format_json(whole)
 
 
 def render_markdown(timeline: Timeline) -> str:
