@@ -31,6 +31,7 @@ from pcmklog.model import Given, PcmklogError, interrupted
 if TYPE_CHECKING:
     from pcmklog.analyze import Options
     from pcmklog.privacy.standins import StandIns
+    from pcmklog.report.data.types import VerdictStatus
     from pcmklog.timeline import Wanted
 
 FINE, FAULTS, FAILED, INTERRUPTED = 0, 1, 2, 130
@@ -246,6 +247,13 @@ def print_remark(sentence: str) -> None:
     print(f"pcmklog: {sentence}", file=sys.stderr)
 
 
+def print_quoting_remark(sentence: str) -> None:
+    """Print a remark that may have text from the input, on one line and without control characters."""
+    from pcmklog.report.wording import flatten_text
+
+    print_remark(flatten_text(sentence))
+
+
 def print_error(sentence: str) -> int:
     """Print an error as one line, and return the exit status for a failure."""
     from pcmklog.report.wording import flatten_text
@@ -280,6 +288,13 @@ def report_errors(*, debug: bool) -> Iterator[None]:
             _exit(print_error(f"{error.filename or 'standard output'}: {error.strerror}."))
         what = f"{type(error).__name__}: {error}"
         _exit(print_error(f"This is a bug in pcmklog ({what}); please report it with the output of --debug."))
+
+
+def get_exit_status(statuses: Collection[VerdictStatus]) -> int:
+    """Return the exit status for one or more verdicts.  A fault counts even if the analysis is incomplete."""
+    if "fault" in statuses:
+        return FAULTS
+    return FAILED if "incomplete" in statuses else FINE
 
 
 def _exit(status: int) -> NoReturn:

@@ -1,7 +1,6 @@
 """`pcmklog analyze`: a summary on the terminal, and reports."""
 
 import re
-import sys
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
@@ -13,10 +12,12 @@ import typer
 from pcmklog.cli.app import (
     app,
     build_time_selection,
+    get_exit_status,
     prepare_analysis,
+    print_quoting_remark,
+    print_remark,
     save_name_map,
 )
-from pcmklog.cli.exit_status import get_exit_status, warn_if_incomplete
 from pcmklog.cli.options import (
     TIME_HELP,
     BundleArgument,
@@ -208,20 +209,17 @@ def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadO
 def print_warnings(report: Report, *, local: bool) -> None:
     """Say what was not readable on this machine, what is wrong in the notes, and which steps they drop."""
     from pcmklog.bundle import DENIED
-    from pcmklog.report.wording import flatten_text
 
     for note in report["unread"] if local else ():
         if note["text"].startswith(DENIED):
-            print(f"pcmklog: {note['text']}", file=sys.stderr)
+            print_remark(note["text"])
     for warning in report["case_notes"]["warnings"] if "case_notes" in report else ():
-        print(
-            f"pcmklog: warning: line {warning['line']} of the notes: {flatten_text(warning['text'])}", file=sys.stderr
-        )
+        print_quoting_remark(f"warning: line {warning['line']} of the notes: {warning['text']}")
     if "case_notes" in report:
         from pcmklog.report.parts.actions import summarize_dropped_steps
 
         for summary in summarize_dropped_steps(report):
-            print(f"pcmklog: the notes drop this step: {summary}", file=sys.stderr)
+            print_remark(f"the notes drop this step: {summary}")
 
 
 def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
@@ -303,7 +301,7 @@ def open_page(page: Path) -> None:
     import webbrowser
 
     if not webbrowser.open(page.absolute().as_uri()):
-        print(f"pcmklog: There is no browser to be found here: open {page} yourself.", file=sys.stderr)
+        print_remark(f"There is no browser to be found here: open {page} yourself.")
 
 
 def _name_choice(report: Report) -> str:
@@ -319,3 +317,12 @@ def name_reports(bundle: Path) -> str:
 
     name = name_special_input(bundle) or bundle.resolve().name
     return ARCHIVE.sub("", name) or name or "report"
+
+
+def warn_if_incomplete(report: Report) -> None:
+    """Print the reason for exit status 2 to standard error.  An internal error has been logged already."""
+    from pcmklog.report import facts
+
+    if report["verdict"]["status"] == "incomplete" and not facts.list_internal_errors(report):
+        reason = facts.describe_incompleteness(report) or f"{report['postmortem']['result']}."
+        print_quoting_remark(f"warning: {reason}")

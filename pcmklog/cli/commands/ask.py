@@ -19,6 +19,7 @@ from pcmklog.cli.app import (
     handle_stop_signal,
     prepare_analysis,
     print_error,
+    print_quoting_remark,
     print_remark,
 )
 from pcmklog.cli.commands.analyze import (
@@ -212,18 +213,14 @@ def _choose_command(context: typer.Context, model: ModelOptions, bundles: Sequen
 
 def _print_disclosures(sentences: Sequence[str]) -> None:
     """Say what the prompt gives away, even with --quiet."""
-    from pcmklog.report.wording import flatten_text
-
     for sentence in sentences:
-        print_remark(flatten_text(sentence))
+        print_quoting_remark(sentence)
 
 
 def _ask_model(dialogue: Dialogue, command: ModelCommand, prompt: str, *, quiet: bool) -> CheckedAnswer:
-    from pcmklog.report.wording import flatten_text
-
     def say(sentence: str) -> None:
         if not quiet:
-            print_remark(flatten_text(sentence))
+            print_quoting_remark(sentence)
 
     for number in (signal.SIGHUP, signal.SIGQUIT):  # the terminal's signals do not reach the command's own session
         if signal.getsignal(number) == signal.SIG_DFL:

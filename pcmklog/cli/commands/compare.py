@@ -4,8 +4,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from pcmklog.cli.app import app, prepare_analysis
-from pcmklog.cli.exit_status import get_exit_status
+from pcmklog.cli.app import app, get_exit_status, prepare_analysis
 from pcmklog.cli.options import BundleArgument, ReadOptions
 from pcmklog.cli.terminal import get_terminal_width, write_paged
 from pcmklog.model import PcmklogError

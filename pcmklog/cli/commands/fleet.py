@@ -1,7 +1,6 @@
 """`pcmklog fleet`: many bundles, kept as an archive of what was found in them."""
 
 import importlib.util
-import sys
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
@@ -10,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, PLAIN, CommandSet, app
+from pcmklog.cli.app import FAULTS, FINE, PLAIN, CommandSet, app, print_quoting_remark
 from pcmklog.cli.brief import BriefGroup
 from pcmklog.cli.options import BundleArgument, RulesOption
 from pcmklog.cli.outputs import protect_inputs
@@ -172,9 +171,7 @@ def _list_some(items: Sequence[str]) -> list[str]:
 
 
 def _warn(text: str) -> None:
-    from pcmklog.report.wording import flatten_text
-
-    print(f"pcmklog: warning: {flatten_text(text)}", file=sys.stderr)
+    print_quoting_remark(f"warning: {text}")
 
 
 def _locate_page(archive: Path) -> Path:

@@ -1,14 +1,13 @@
 """`pcmklog watch`: a live cluster, each new incident once."""
 
 import signal
-import sys
 from pathlib import Path
 from time import time
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, get_signal_exit_status
+from pcmklog.cli.app import FINE, app, get_signal_exit_status, print_quoting_remark
 from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, RulesOption, TextOrJson
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import should_use_colour, write_stdout
@@ -127,9 +126,7 @@ class _ConsoleReporter:
 
     def warn(self, sentence: str) -> None:
         """A sentence on standard error."""
-        from pcmklog.report.wording import flatten_text
-
-        print(f"pcmklog: {flatten_text(sentence)}", file=sys.stderr, flush=True)
+        print_quoting_remark(sentence)
 
     def tick(self) -> None:
         """Poll the user's commands."""
