@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager
+from contextlib import closing
 from functools import partial
-from typing import TYPE_CHECKING, Any, Unpack
+from typing import TYPE_CHECKING, Any, Unpack, cast
 
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.model import READ_ERROR, PcmklogError
@@ -124,7 +124,7 @@ def timeline_entries(paths: Paths, wanted: Wanted | None = None, **options: Unpa
 def read_chronicle(paths: Paths, wanted: Wanted | None, options: Options, *, folds_repeats: bool = False) -> Chronicle:
     """Return the wanted rows of the timeline without secrets."""
     from pcmklog.ingest.identity.cluster_stores import list_clusters
-    from pcmklog.query.chronicle.select import Analysis, select_chronicle
+    from pcmklog.query.chronicle.select import select_chronicle
     from pcmklog.query.quick_open import SavedAnalysis
     from pcmklog.timeline import Wanted
 
@@ -133,11 +133,8 @@ def read_chronicle(paths: Paths, wanted: Wanted | None, options: Options, *, fol
     if isinstance(done, SavedAnalysis) and list_clusters(done.store):  # only the pipeline separates them
         done.store.close()
         done = _run_pipeline(paths, **options)
-    clusters = [] if isinstance(done, SavedAnalysis) else [part.store for part in done.parts]
-    analysis = Analysis(done.bundle.name, done.store, done.findings, done.incidents, clusters)
-    found = select_chronicle(analysis, wanted, folds_repeats=folds_repeats)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    found = select_chronicle(done, wanted, folds_repeats=folds_repeats)
+    return _mask(found, done, options)
 
 
 def timeline(paths: Paths, wanted: Wanted, **options: Unpack[Options]) -> Timeline:
@@ -146,8 +143,7 @@ def timeline(paths: Paths, wanted: Wanted, **options: Unpack[Options]) -> Timeli
 
     done = _open_or_examine(paths, options, wanted.list_words())
     found = timelines.build_timeline(done.store, done.bundle.name, done.findings, wanted, done.incidents)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    return _mask(found, done, options)
 
 
 def evidence(
@@ -243,9 +239,8 @@ def compare(paths: Paths, names: tuple[str, str] | None = None, **options: Unpac
 
     if names:  # all paths together are one bundle, such as the sosreports of a cluster
         done, report = _examine_with_report(paths, options)
-        clean, found = _redactor_for(done, options), compares.sequences(report, *names)
-        found |= compares.tabulate_sequences(done, report, *names)
-        return clean(found) if clean else found
+        found = compares.sequences(report, *names) | compares.tabulate_sequences(done, report, *names)
+        return _mask(found, done, options)
     sides, cleaners = [], []
     for path in paths:
         done = _run_pipeline([path], **options)
@@ -267,8 +262,7 @@ def sequences(
 
     done, report = open_with_report(list_paths(paths), options) or _examine_with_report(paths, options)
     with closing(done.store):
-        found, clean = ask_sequences(done, report, name, wanted), _redactor_for(done, options)
-        return clean(found) if clean else found
+        return _mask(ask_sequences(done, report, name, wanted), done, options)
 
 
 def answer_sequences(done: Examined, name: str | None, options: Options) -> dict[str, Any]:
@@ -277,8 +271,7 @@ def answer_sequences(done: Examined, name: str | None, options: Options) -> dict
     from pcmklog.query.sequences.answer import ask_sequences
 
     report, _ = pipeline.assemble_in_steps(done, None, stories=False)
-    found, clean = ask_sequences(done, report, name), _redactor_for(done, options)
-    return clean(found) if clean else found
+    return _mask(ask_sequences(done, report, name), done, options)
 
 
 def _examine_with_report(paths: Paths, options: Options) -> tuple[Examined, Report]:
@@ -300,7 +293,7 @@ def picture(paths: Paths, wanted: Wanted, fmt: str, **options: Unpack[Options]) 
 
     done = _run_pipeline(paths, **options)
     chart = select_chart(done, wanted)
-    clean = make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     report, _ = pipeline.assemble_in_steps(done, clean, stories=False)
     with use_report_zone(report):
         scene = build_bundle_scene(report, clean(chart) if clean else chart, has_all_nodes=not wanted.nodes)
@@ -394,9 +387,7 @@ def answers(paths: Paths, **options: Unpack[Options]) -> BundleSession:
 
 def _examine_into_tables(paths: Paths, options: Options) -> Store:
     """Return a store with the tables of findings, whose texts give times in the display zone."""
-    done = _run_pipeline(paths, **options)
-    done.write_tables()
-    return done.store
+    return _run_pipeline(paths, **options).write_tables().store
 
 
 def case(paths: Paths, **options: Unpack[Options]) -> ExportSource:
@@ -405,8 +396,7 @@ def case(paths: Paths, **options: Unpack[Options]) -> ExportSource:
     from pcmklog.query.export import ExportSource
     from pcmklog.query.sql import BundleSession
 
-    done = _run_pipeline(paths, **options)
-    done = done.write_tables()
+    done = _run_pipeline(paths, **options).write_tables()
     clean = _redactor_for(done, options)
     return ExportSource(
         BundleSession(done.store, clean.texts if clean else None, pseudonyms=options.get("redact")),
@@ -430,8 +420,7 @@ def whois(paths: Paths, name: str, **options: Unpack[Options]) -> list[Profile]:
             found = known(whole.store, shorten_advice(whole, name), name, plan, sequences)
         else:
             found = known(done.store, done.findings, name)
-        clean = _redactor_for(done, options)
-        return clean(found) if clean else found
+        return _mask(found, done, options)
 
 
 def _find_sequence_profiles(done: Examined, name: str) -> list[Profile]:
@@ -450,9 +439,7 @@ def check(paths: Paths, **options: Unpack[Options]) -> dict[str, Any]:
     from pcmklog.query.checks import check_clusters
 
     done = _run_pipeline(paths, **options)
-    found = check_clusters(done)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    return _mask(check_clusters(done), done, options)
 
 
 def why(paths: Paths, name: str | None = None, at: str | None = None, **options: Unpack[Options]) -> dict[str, Any]:
@@ -466,20 +453,20 @@ def why(paths: Paths, name: str | None = None, at: str | None = None, **options:
         return ask_file(paths[0], text, name, secrets=options.get("secrets", False), shell=shell)
     from pcmklog.query.why.bundle import ask_bundle
 
-    with _open_for_question(paths, options, [name, at]) as done:
+    done = _open_or_examine(paths, options, [name, at])
+    with closing(done.store):
         found = ask_bundle(done.store, done.findings, name, at, done.incidents)
-        clean = _redactor_for(done, options)
-        return clean(found) if clean else found
+        return _mask(found, done, options)
 
 
 def transitions(paths: Paths, wanted: str, **options: Unpack[Options]) -> list[Plan]:
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
     from pcmklog.query.transitions.differences import select_transitions
 
-    with _open_for_question(paths, options, [wanted], shows_findings=False) as done:
+    done = _open_or_examine(paths, options, [wanted], shows_findings=False)
+    with closing(done.store):
         found = select_transitions(done.store, done.findings, wanted, done.incidents)
-        clean = _redactor_for(done, options)
-        return clean(found) if clean else found
+        return _mask(found, done, options)
 
 
 def scheduler_input(paths: Paths, wanted: str, **options: Unpack[Options]) -> str:
@@ -487,7 +474,8 @@ def scheduler_input(paths: Paths, wanted: str, **options: Unpack[Options]) -> st
     from pcmklog.query.transitions.differences import select_transitions
     from pcmklog.query.transitions.scores import read_input_xml
 
-    with _open_for_question(paths, options, [wanted], shows_findings=False) as done:
+    done = _open_or_examine(paths, options, [wanted], shows_findings=False)
+    with closing(done.store):
         found = select_transitions(done.store, done.findings, wanted or "last", done.incidents)
         clean = _redactor_for(done, options)
         plan = next((plan for plan in reversed(found) if plan.input), found[-1])
@@ -530,16 +518,6 @@ def _open_or_examine(
     return done
 
 
-@contextmanager
-def _open_for_question(
-    paths: Paths, options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
-) -> Iterator[Examined | SavedAnalysis]:
-    """Close the database after the answer, so that its file is free without waiting for the garbage collector."""
-    done = _open_or_examine(paths, options, words, shows_findings=shows_findings)
-    with closing(done.store):
-        yield done
-
-
 def build_report(
     done: Examined,
     *,
@@ -571,3 +549,9 @@ def make_redactor(
 
 def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Redactor | None:
     return make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+
+
+def _mask[Answer](answer: Answer, done: Examined | SavedAnalysis, options: Options) -> Answer:
+    """Return an answer without the secrets and names that the options hide."""
+    clean = _redactor_for(done, options)
+    return cast("Answer", clean(answer)) if clean else answer

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.model import Finding, PcmklogError
+from pcmklog.model import PcmklogError
 from pcmklog.query.timeline.entries import resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.fields import make_name_pattern
 from pcmklog.report.data.paths import list_cited_files, list_short_paths
@@ -21,7 +21,8 @@ from pcmklog.timeline.selection import FoldedEntry, fold_repeats, is_about, sele
 from pcmklog.words import Zone
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.incident import Incident
+    from pcmklog.query.examined import Examined
+    from pcmklog.query.quick_open import SavedAnalysis
 
 
 class Chronicle(NamedTuple):
@@ -37,40 +38,30 @@ class Chronicle(NamedTuple):
     zone: Zone
 
 
-class Analysis(NamedTuple):
-    """What a selection needs to know.  `clusters` has the store of each cluster, if the bundle has several."""
-
-    bundle: str
-    store: Store
-    findings: Sequence[Finding]
-    incidents: Sequence[Incident]
-    clusters: Sequence[Store] = ()
-
-
-def select_chronicle(analysis: Analysis, wanted: Wanted, *, folds_repeats: bool = False) -> Chronicle:
+def select_chronicle(done: Examined | SavedAnalysis, wanted: Wanted, *, folds_repeats: bool = False) -> Chronicle:
     """Return the wanted rows; raise PcmklogError for an invalid time range or an unknown node."""
     if wanted.filters_messages:
         raise PcmklogError("The entries of the timeline cannot be filtered by daemon, severity or message text.")
-    store = analysis.store
+    store = done.store
     if not store.rows("select 1 from event where ts is not null limit 1"):
         raise PcmklogError("No cluster message in this input has a timestamp, so it has no timeline.")
-    wanted = take_incident_as_time(store, analysis.incidents, wanted)
-    since, until = resolve_time_range(store, analysis.findings, wanted, analysis.incidents, of_all_lines=True)
+    wanted = take_incident_as_time(store, done.incidents, wanted)
+    since, until = resolve_time_range(store, done.findings, wanted, done.incidents, of_all_lines=True)
     nodes = _resolve_nodes(store, wanted.nodes)
     # An estimate or a change of a package can lie outside the times of the cluster's own lines.
     period = (since if wanted.since or wanted.around else -inf), (until if wanted.until or wanted.around else inf)
     rows: list[EventLine] = []
-    for cluster in analysis.clusters or [store]:
+    for cluster in [part.store for part in done.parts] or [store]:
         entries = select_period(read_timeline(cluster), *period)
         if wanted.nodes:
             entries = [entry for entry in entries if entry.node is None or is_about(entry, nodes)]
         if wanted.about:
             entries = [entry for entry in entries if _mentions(entry, wanted.about)]
         rows += write_entry_lines(cluster, [*fold_repeats(entries)] if folds_repeats else [*map(FoldedEntry, entries)])
-    if analysis.clusters:
+    if done.parts:
         rows.sort(key=lambda row: row["at"])
     short_paths = [*list_short_paths(store.sources, list_cited_files(rows))]
-    return Chronicle(analysis.bundle, nodes, since, until, rows, short_paths, wanted.about, store.zone)
+    return Chronicle(done.bundle.name, nodes, since, until, rows, short_paths, wanted.about, store.zone)
 
 
 def _resolve_nodes(store: Store, patterns: Sequence[str]) -> list[str]:
