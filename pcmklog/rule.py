@@ -217,8 +217,7 @@ _registered: dict[str, Rule] = {}
 def rule(code: str, name: str, severity: str, reads: Sequence[str] = ()) -> Callable[[Find], Find]:
     """Return a decorator that registers a function as the rule with this code."""
     if severity not in SEVERITIES:
-        message = f"rule {code}: {severity!r} is not a severity"
-        raise ValueError(message)
+        raise ValueError(f"rule {code}: {severity!r} is not a severity")
 
     def register(find: Find) -> Find:
         page = sys.modules[find.__module__].__doc__ or ""
@@ -289,8 +288,7 @@ def _codes(known: Sequence[Rule], lists: Sequence[str]) -> tuple[str, ...]:
 
 def _load_folder(folder: Path) -> None:
     if not folder.is_dir():
-        message = f"The folder of rules {folder} does not exist."
-        raise PcmklogError(message)
+        raise PcmklogError(f"The folder of rules {folder} does not exist.")
     for path in sorted(folder.glob("*.py")):
         name = f"{USERS}{path.stem}"
         spec = importlib.util.spec_from_file_location(name, path)
@@ -303,5 +301,4 @@ def _load_folder(folder: Path) -> None:
         except PcmklogError:
             raise
         except Exception as error:
-            message = f"The rule {path} cannot be loaded: {type(error).__name__}: {error}."
-            raise PcmklogError(message) from error
+            raise PcmklogError(f"The rule {path} cannot be loaded: {type(error).__name__}: {error}.") from error

@@ -236,8 +236,7 @@ def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
     from pcmklog.timeline import Wanted
 
     if window.within and not window.around:
-        message = "--within needs --around with a time, a finding or an incident."
-        raise PcmklogError(message)
+        raise PcmklogError("--within needs --around with a time, a finding or an incident.")
     nodes = window.node if isinstance(window, NodeRangeOptions) else ()
     return Wanted(window.since, window.until, window.around, window.within, nodes)
 

@@ -21,8 +21,7 @@ def check_writable(folder: Path) -> str:
 def require_writable_folder(folder: Path) -> None:
     """Raise PcmklogError if no report can be written to a folder."""
     if why := check_writable(folder):
-        message = f"No report can be written to {folder}: {why} Name another folder with --output."
-        raise PcmklogError(message)
+        raise PcmklogError(f"No report can be written to {folder}: {why} Name another folder with --output.")
 
 
 def choose_file_stem(wanted: Path, is_taken: Callable[[Path], bool]) -> Path:

@@ -1,10 +1,19 @@
 """Write the answers of `why` and `check` with the blocks of a document, although they have no report."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import cast
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
+from pcmklog.report.blocks.model import (
+    Block,
+    Document,
+    Items,
+    Piece,
+    Text,
+    end_sentence,
+    join_texts,
+    plain,
+)
 from pcmklog.report.blocks.writer import Reader, Writer
 from pcmklog.report.data.postmortem.types import ShortPath
 from pcmklog.report.data.types import Report
@@ -45,3 +54,15 @@ class AnswerWriter(Writer):
         """Return steps as a numbered list; nothing if there are none."""
         items = [blocks for step in dict.fromkeys(steps) if (blocks := self.write_step(step))]
         return [Items(items, first_number)] if items else []
+
+
+def format_iso_time(iso: str | None) -> str:
+    """Return the date and time of an ISO 8601 timestamp, without its fraction and zone."""
+    return iso[: len("2026-01-01T00:00:00")].replace("T", " ") if iso else "an unknown time"
+
+
+def describe_origin(time: str | None, origin: Mapping[str, str | None]) -> Text:
+    """Return the sentence on when a setting was made, by whom, on which node and with which command."""
+    parts = (("by", origin["user"]), ("on", origin["node"]), ("with", origin["command"] or origin.get("tool")))
+    phrases = ([Piece(f"{word} "), Piece(flatten_text(value), "name")] for word, value in parts if value)
+    return end_sentence(join_texts(plain(f"This was set at {format_iso_time(time)}"), *phrases))

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from pcmklog.query.answer_writer import AnswerWriter
+from pcmklog.query.answer_writer import AnswerWriter, describe_origin, format_iso_time
 from pcmklog.query.changed_options import format_changed_option
 from pcmklog.report.blocks.model import (
     Block,
@@ -46,17 +46,13 @@ def write_checks(answer: Row) -> list[Block]:
     return blocks
 
 
-def _show_time(iso: str) -> str:
-    return iso[: len("2026-01-01T00:00:00")].replace("T", " ")
-
-
 def _describe_cib(cib: Row, zone: str) -> Text:
     """Return which CIB was checked.  Its time is in seconds since 1970, so without the nodes' zone it is in UTC."""
     version = "the CIB" if cib["version"] == "0.0.0" else f"CIB {cib['version']}"  # a listing has none
     when = ""
     if cib["at"]:
         lead = ", whose file is dated" if cib.get("is_file_time") else " from"
-        when = f"{lead} {_show_time(cib['at'])} {IN_UTC.name if zone == NODE_TIME.name else zone}"
+        when = f"{lead} {format_iso_time(cib['at'])} {IN_UTC.name if zone == NODE_TIME.name else zone}"
     return [Piece(f"pcmklog checked {version}{when} ("), Piece(cib["file"], "citation"), Piece(").")]
 
 
@@ -149,11 +145,7 @@ class _Writer(AnswerWriter):
 
     def _describe_risk(self, trap: Row) -> Text:
         text = self.cite(self.read_markup(flatten_text(trap["text"])), trap["evidence"][:1])
-        if not (origin := trap["set_by"]):
-            return text
-        parts = (("by", origin["user"]), ("on", origin["node"]), ("with", origin["command"]))
-        phrases = ([Piece(f"{word} "), Piece(flatten_text(value), "name")] for word, value in parts if value)
-        return end_sentence(join_texts(text, plain(f"This was set at {_show_time(origin['at'])}"), *phrases))
+        return join_texts(text, describe_origin(origin["at"], origin)) if (origin := trap["set_by"]) else text
 
     def write_outlook(self) -> Iterator[Block]:
         cluster = self._cluster

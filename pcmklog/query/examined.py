@@ -18,7 +18,7 @@ from pcmklog.model import Bundle, Finding
 from pcmklog.query import result_tables as tables
 from pcmklog.query.chronicle.table import write_timeline_table
 from pcmklog.query.outage_tables import write_outage_tables
-from pcmklog.query.result_tables import has_diagnoses, write_diagnoses
+from pcmklog.query.result_tables import write_diagnoses
 from pcmklog.report.data.leads import write_lead_lists
 from pcmklog.report.data.postmortem.types import LeadRow
 from pcmklog.rule import Rule
@@ -58,7 +58,9 @@ class Examined(NamedTuple):
         """
         with shown_in(self.store.zone):
             write_timeline_table(self.store, [part.store for part in self.parts])
-            if has_diagnoses(self.store) and tables.has_finding_tables(self.store, self.findings, self.incidents):
+            if "diagnosis" in self.store.relations and tables.has_finding_tables(
+                self.store, self.findings, self.incidents
+            ):
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
             titles = {report.incident.id: self.write_title(report) for report in reports}

@@ -147,11 +147,6 @@ def _insert(store: Store, table: str, rows: Sequence[Mapping[str, Any]]) -> None
         store.connection.executemany(query, [list(row.values()) for row in rows])
 
 
-def has_diagnoses(store: Store) -> bool:
-    """Return whether the store has the table, as it does from a saved database of this release."""
-    return "diagnosis" in store.relations
-
-
 def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
     """Replace the table `diagnosis`, which is a view if it came from a saved database."""
     store.drop("diagnosis")

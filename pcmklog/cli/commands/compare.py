@@ -43,8 +43,7 @@ def compare(
     from pcmklog.compare import render
 
     if (sequence is None) != (other is None):
-        message = "--sequence and --with go together: each names a startup or shutdown."
-        raise PcmklogError(message)
+        raise PcmklogError("--sequence and --with go together: each names a startup or shutdown.")
     with prepare_analysis(reading, formats=[fmt]) as options:
         found = compared(bundles, (sequence, other) if sequence and other else None, **options)
     write_paged(render(found, fmt, width=get_terminal_width(100)))

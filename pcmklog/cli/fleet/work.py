@@ -55,7 +55,6 @@ class AddOptions:
     scheduler: str | None = None
     jobs: int | None = None
     rules: tuple[Path, ...] = ()
-    messages: tuple[Path, ...] = ()
     timeout: float = 30
     again: bool = False
 
@@ -107,7 +106,7 @@ def analyze_source(source: BundleSource, known: Collection[str], options: AddOpt
             number = next((digest for digest in digests if digest in known), digests[0])
             if number in known and not source.notes and not options.again:
                 return BundleResult(number)
-            done = examine(paths, jobs=1, rules=options.rules, messages=options.messages, page=False, stories=False)
+            done = examine(paths, jobs=1, rules=options.rules, page=False, stories=False)
             with closing(done.store):
                 if unread := summarize_unread_logs(note for note in done.bundle.notes if note.code == READ_ERROR):
                     return BundleResult(number, None, unread)  # the archive would never read it again

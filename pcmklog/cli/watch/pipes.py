@@ -151,12 +151,10 @@ def _own(fields: Fields) -> bool:
 def list_readable_journals(root: Path) -> list[Path]:
     """Return a machine's readable journal files; raise PermissionError if there are only unreadable ones."""
     found: list[Path] = []
-    denied = False
     for place in PLACES:
         with suppress(OSError):
             found += (root / place).glob("*/*.journal")
     readable = [path for path in found if os.access(path, os.R_OK)]
-    denied = bool(found) and not readable
-    if denied:
+    if found and not readable:
         raise PermissionError(13, "Permission denied", str(found[0].parent))
     return readable

@@ -10,25 +10,11 @@ from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.findings.saved import FINDINGS
 from pcmklog.query.evidence.types import EvidenceLists
 from pcmklog.query.options import Options
-from pcmklog.query.quick_open import open_if_cached
+from pcmklog.query.quick_open import SAME_FINDINGS, open_if_cached
 from pcmklog.store import Store
 from pcmklog.words import Zone
 
-COVERED_OPTIONS = frozenset(
-    (
-        "cache",
-        "cluster_shell",
-        "display_tz",
-        "given",
-        "jobs",
-        "limits",
-        "messages",
-        "progress",
-        "say",
-        "secrets",
-        "steps",
-    )
-)
+COVERED_OPTIONS = SAME_FINDINGS - {"redact"} | {"cluster_shell", "display_tz", "messages"}
 """Options that are part of an answer's key, or do not change it.  Stand-ins are not: their map grows."""
 
 

@@ -253,7 +253,7 @@ def _keep_rows(rows: Sequence[UnrankedRow], priorities: Iterable[int], at: str |
 
 
 def _measure_row(row: UnrankedRow, at: str | None) -> int:
-    return len(_write_row(row, at).encode(errors="replace")) + 1
+    return _measure(_write_row(row, at)) + 1
 
 
 def _write_row(row: UnrankedRow, at: str | None) -> str:

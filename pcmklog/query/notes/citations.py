@@ -14,7 +14,7 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_citation
 from pcmklog.query.show.files import StoredFile
-from pcmklog.query.show.reader import FileReader, is_log
+from pcmklog.query.show.reader import FileReader, is_log, measure_indent
 from pcmklog.report.notes.note_types import CheckedCitation
 from pcmklog.report.privacy.secrets.patterns import HIDDEN
 from pcmklog.report.wording import flatten_text, flatten_texts
@@ -177,7 +177,7 @@ class CitationChecker:
         elif CIB_DIFF.search(opening):
             section = takewhile(CIB_DIFF.search, lines)
         elif opening.lstrip().startswith("<") and not is_log(file):
-            section = takewhile(lambda line: _measure_indent(line) > _measure_indent(opening), lines)
+            section = takewhile(lambda line: measure_indent(line) > measure_indent(opening), lines)
         else:
             return first
         return first + len([*section])
@@ -233,10 +233,6 @@ def _split_quotation(text: str) -> Iterator[tuple[str, str]]:
         elif not after.isalnum() and not (depth := depth - 1):
             yield text[start:place], text[place + 1 :]
             return
-
-
-def _measure_indent(line: str) -> int:
-    return len(line) - len(line.lstrip())
 
 
 def _normalize(text: str) -> str:

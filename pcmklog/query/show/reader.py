@@ -168,7 +168,7 @@ class FileReader:
     ) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
         if is_secret:
-            return hide_spans(line, [(_measure_indent(line), len(line))])
+            return hide_spans(line, [(measure_indent(line), len(line))])
         covered = line.replace(HIDDEN, COVERED)
         hidden = [found.span() for found in re.finditer(re.escape(HIDDEN), line)]
         if list_name and announces_name(list_name):
@@ -235,7 +235,7 @@ def _hide_values_in_line(line: str, values: Collection[str]) -> str:
     )
 
 
-def _measure_indent(line: str) -> int:
+def measure_indent(line: str) -> int:
     """Return the number of blanks with which a line begins."""
     return len(line) - len(line.lstrip())
 
@@ -262,14 +262,14 @@ def _mark_secret_blocks(lines: Sequence[str]) -> Iterator[bool]:
     for line in map(str.rstrip, lines):
         if not line:
             yield False
-        elif closing or is_continued or (indent is not None and _measure_indent(line) > indent):
+        elif closing or is_continued or (indent is not None and measure_indent(line) > indent):
             closing = "" if closing in line else closing
             is_continued = line.endswith("\\")
             yield not (is_login and LOGIN_DETAIL.fullmatch(line))
         else:
             end = line[-OPEN_END_REACH:]
             is_open = OPEN_END.search(VALUE_BELOW.sub("", end)) and not line.lstrip().startswith((*COMMENTS, "</"))
-            indent = _measure_indent(line) if is_open else None
+            indent = measure_indent(line) if is_open else None
             closing = line[-3:] if is_open and line.endswith(('"""', "'''")) else ""
             is_continued = bool(is_open) and line.endswith("\\")
             is_login = LOGIN_SECTION.fullmatch(line) is not None

@@ -16,10 +16,10 @@ from functools import lru_cache
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
 from pcmklog.model import DatedFinding, Finding
-from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry
+from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry, get_row_time
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.wording import flatten_text, format_count, format_exact_duration
-from pcmklog.words import IN_UTC, Zone, local
+from pcmklog.words import IN_UTC, Zone, day, local
 
 TIME = 12  # 14:03:22.123
 NARROWEST = 24  # a message is never cut to less
@@ -76,7 +76,7 @@ class _Page:
         """What is shown, what the bars mean, whose clock was corrected, and the names of the columns."""
         line = self.timeline
         since = _format_logged_time(line.since, self.zone, is_coarse=line.is_coarse_at(line.since))
-        stretch = f"{_day(line.since, self.zone)} {since} to {_until(line)} {self.zone.name}"
+        stretch = f"{day(line.since, self.zone)} {since} to {_until(line)} {self.zone.name}"
         yield self._in(shorten_to_width(f"{flatten_text(line.bundle)}, {stretch}", self.width), HEAD)
         seen = {_bar(line.state(node, at)) for node in line.nodes for at in self._moments()}
         legend = [f"{self._in(shape, style)} {words}" for name, (shape, style, words) in BARS.items() if name in seen]
@@ -129,8 +129,8 @@ class _Page:
 
     def _moment(self, at: float, rows: Rows, before: float | None) -> Iterator[str]:
         """What was at one moment, under its date where that is a new one."""
-        if before is None or _day(before, self.zone) != _day(at, self.zone):
-            yield self._in(f"── {_day(at, self.zone)}", HEAD)
+        if before is None or day(before, self.zone) != day(at, self.zone):
+            yield self._in(f"── {day(at, self.zone)}", HEAD)
         if isinstance(rows[0], Finding):
             yield self._finding(at, rows[0])
         elif rows[0].kind == CHANGED:
@@ -235,7 +235,7 @@ def _filled(parts: list[str], width: int) -> Iterator[str]:
 
 def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
     """Entries and findings in the order of time; entries of one millisecond on different nodes are one row."""
-    every: Rows = sorted([*timeline.findings, *timeline.entries], key=_at)
+    every: Rows = sorted([*timeline.findings, *timeline.entries], key=get_row_time)
     row: list[TimelineEntry] = []
     for one in every:
         joins = (
@@ -248,13 +248,9 @@ def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
         if isinstance(one, TimelineEntry):
             row.append(one)
         else:
-            yield _at(one), [one]
+            yield get_row_time(one), [one]
     if row:
         yield row[0].ts, [*row]
-
-
-def _at(row: TimelineEntry | DatedFinding) -> float:
-    return row.ts if isinstance(row, TimelineEntry) else row.at
 
 
 def _bar(state: ConditionChange | None) -> str:
@@ -293,13 +289,9 @@ def _corrected(clock: object) -> str:
 
 
 def _until(timeline: Timeline) -> str:
-    day = _day(timeline.until, timeline.zone)
+    last_day = day(timeline.until, timeline.zone)
     clock = _format_logged_time(timeline.until, timeline.zone, is_coarse=timeline.is_coarse_at(timeline.until))
-    return clock if day == _day(timeline.since, timeline.zone) else f"{day} {clock}"
-
-
-def _day(ts: float, zone: Zone) -> str:
-    return local(round(ts, 3), zone).strftime("%Y-%m-%d")
+    return clock if last_day == day(timeline.since, timeline.zone) else f"{last_day} {clock}"
 
 
 @lru_cache(16)  # each entry is compared with its neighbours

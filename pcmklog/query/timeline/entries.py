@@ -24,7 +24,7 @@ from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.state.sequences.late_lines import list_late_lines
 from pcmklog.store import Row, Store
 from pcmklog.timeline import Wanted
-from pcmklog.words import IN_UTC, Zone
+from pcmklog.words import IN_UTC, Zone, natural
 
 if TYPE_CHECKING:
     from pcmklog.incidents.incident import Incident
@@ -129,6 +129,11 @@ class Timeline:
         return own[at - 1] if at else None
 
 
+def get_row_time(row: TimelineEntry | DatedFinding) -> float:
+    """Return the time by which entries and findings are sorted together."""
+    return row.ts if isinstance(row, TimelineEntry) else row.at
+
+
 def build_timeline(
     store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
 ) -> Timeline:
@@ -142,7 +147,7 @@ def build_timeline(
     heavy = _heavy(wanted)
     chosen = store.connection.table("entry").filter(inside)
     shown = chosen if heavy is None else chosen.filter(heavy)
-    rows = _asked(shown, files("pcmklog.database").joinpath("sql", "runs.sql").read_text("utf-8"))
+    rows = shown.query("shown", files("pcmklog.database").joinpath("sql", "runs.sql").read_text("utf-8")).fetchall()
     timeless = store.one("select count(*) as n from event where ts is null and node is not null")
     assert timeless is not None
     changes = {row.id: (row.edits, row.author) for row in store.rows(EDITS)}
@@ -165,7 +170,7 @@ def build_timeline(
 
 def _make_entry(row: tuple[Any, ...], edits: str, author: str) -> TimelineEntry:
     """Convert a row of `runs.sql`."""
-    return TimelineEntry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=_number)), edits, author))
+    return TimelineEntry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=natural)), edits, author))
 
 
 def build_filter_conditions(wanted: Wanted, words: Expression) -> list[Expression]:
@@ -198,13 +203,6 @@ def resolve_nodes_and_range(
     _prepare(store, findings)
     nodes = resolve_nodes(store.connection.table("entry"), wanted.nodes)
     return nodes, *resolve_time_range(store, findings, wanted, incidents)
-
-
-def _asked(shown: DuckDBPyRelation, query: str) -> list[tuple[Any, ...]]:
-    """The rows of a query over `shown`."""
-    result = shown.query("shown", query)
-    assert result is not None
-    return result.fetchall()
 
 
 def _prepare(store: Store, findings: Sequence[Finding]) -> None:
@@ -240,11 +238,11 @@ def _insert_changes(store: Store) -> None:
 
 def resolve_nodes(rows: DuckDBPyRelation, wanted: Sequence[str]) -> tuple[str, ...]:
     """Return the values of the column `node`, or those that the user named, a star standing for anything."""
-    every = tuple(name for (name,) in _asked(rows, "select distinct node from shown order by node"))
+    every = tuple(name for (name,) in rows.project("node").distinct().order("node").fetchall())
     if not wanted:
         return every
     found = rows.filter(fields.match_any_value("node", list(wanted)))
-    some = {name for (name,) in _asked(found, "select distinct node from shown")}
+    some = {name for (name,) in found.project("node").distinct().fetchall()}
     for name in wanted:
         if "*" not in name and name.lower() not in {node.lower() for node in some}:
             raise PcmklogError(f"There is no node {name}; the nodes are {', '.join(every) or 'not known'}.")
@@ -323,18 +321,13 @@ def _select_by_name(store: Store, findings: Sequence[Finding], names: Sequence[s
     """Return the findings that are about one of the names, or that have it in an event of their evidence."""
     pattern = fields.make_name_pattern(names)
     naming = store.connection.table("entry").filter("findings is not null").filter(fields.match_displayed_text(pattern))
-    proved = {name for (name,) in _asked(naming, "select unnest(findings) from shown")}
+    proved = {name for (name,) in naming.project("unnest(findings)").fetchall()}
 
     def is_about(finding: Finding) -> bool:
         subjects = (finding.node, *finding.nodes, *finding.resources, finding.daemon, *finding.extra.values())
         return any(re.search(pattern, str(text), re.IGNORECASE) for text in (*subjects, finding.quote) if text)
 
     return [finding for finding in findings if finding.id in proved or is_about(finding)]
-
-
-def _number(name: str) -> tuple[int, str]:
-    digits = name.lstrip("f")
-    return (int(digits) if digits.isdecimal() else 0, name)
 
 
 def _list_condition_changes(store: Store, nodes: Sequence[str]) -> dict[str, list[ConditionChange]]:

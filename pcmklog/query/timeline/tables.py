@@ -4,7 +4,7 @@ from typing import Any
 
 from pcmklog.model import DatedFinding, Finding
 from pcmklog.query.data_formats import format_csv, format_json
-from pcmklog.query.timeline.entries import Timeline, TimelineEntry
+from pcmklog.query.timeline.entries import Timeline, TimelineEntry, get_row_time
 from pcmklog.report.wording import flatten_text
 from pcmklog.words import Zone, format_iso, local
 
@@ -45,17 +45,13 @@ def render_markdown(timeline: Timeline) -> str:
     head = [f"time ({timeline.zone.name})", *(_md(node) for node in timeline.nodes)]
     lines = [f"# {_md(timeline.bundle)}", "", _md_row(head), _md_row(["---"] * len(head))]
     every: list[TimelineEntry | DatedFinding] = [*timeline.findings, *timeline.entries]
-    for row in sorted(every, key=_at):
+    for row in sorted(every, key=get_row_time):
         said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row, timeline.zone)
         column = timeline.nodes.index(row.node) if row.node in timeline.nodes else 0
         cells = [said if n == column else "" for n in range(len(timeline.nodes))]
-        is_coarse = timeline.is_coarse_at(_at(row)) if isinstance(row, Finding) else row.is_coarse
-        lines.append(_md_row([_stamp(_at(row), timeline.zone, is_coarse=is_coarse), *cells]))
+        is_coarse = timeline.is_coarse_at(get_row_time(row)) if isinstance(row, Finding) else row.is_coarse
+        lines.append(_md_row([_stamp(get_row_time(row), timeline.zone, is_coarse=is_coarse), *cells]))
     return "\n".join(lines) + "\n"
-
-
-def _at(row: TimelineEntry | DatedFinding) -> float:
-    return row.ts if isinstance(row, TimelineEntry) else row.at
 
 
 def _row(entry: TimelineEntry) -> dict[str, Any]:

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator
 
 from pcmklog.ingest.time.display import parse_display_zone
-from pcmklog.query.answer_writer import AnswerWriter, render_blocks
+from pcmklog.query.answer_writer import AnswerWriter, describe_origin, format_iso_time, render_blocks
 from pcmklog.query.why.chains import Json
 from pcmklog.report.blocks.model import (
     Block,
@@ -12,7 +12,6 @@ from pcmklog.report.blocks.model import (
     Listing,
     Piece,
     Text,
-    end_sentence,
     join_texts,
     list_texts,
     make_list,
@@ -89,12 +88,8 @@ def _describe_input(answer: Json) -> Text:
     given, zone = answer["input"], f"Times are in {answer['zone']}."
     if given is None:
         return plain(zone)
-    when = f", which has the state before the transition at {_shorten_time(given['time'])}" if given["time"] else ""
+    when = f", which has the state before the transition at {format_iso_time(given['time'])}" if given["time"] else ""
     return [Piece("This answer is based on "), Piece(given["file"], "citation"), Piece(f"{when}. {zone}")]
-
-
-def _shorten_time(iso: str | None) -> str:
-    return iso[:19].replace("T", " ") if iso else "an unknown time"
 
 
 def _list_names(answer: Json) -> Iterator[str | None]:
@@ -133,18 +128,14 @@ class _Writer(AnswerWriter):
 
     def _write_reason(self, sentence: Text, step: Json) -> list[Block]:
         place = f"See line {step['line']} of the CIB." if step["is_root"] and step["line"] else ""
-        failure = f"The failure occurred at {_shorten_time(step['failed_at'])}." if step["failed_at"] else ""
-        origin = self._describe_origin(step["set_by"]) if step["set_by"] else []
+        failure = f"The failure occurred at {format_iso_time(step['failed_at'])}." if step["failed_at"] else ""
+        set_by = step["set_by"]
+        origin = describe_origin(set_by["time"], set_by) if set_by else []
         blocks = make_paragraphs(join_texts(sentence, plain(failure), origin, plain(place)))
         if step["lift"] and step["lift"] not in self.lifts:
             self.lifts[step["lift"]] = None
             blocks += () if self._defers_lifts else self.write_step(step["lift"])
         return blocks
-
-    def _describe_origin(self, origin: Json) -> Text:
-        parts = (("by", origin["user"]), ("on", origin["node"]), ("with", origin["command"] or origin["tool"]))
-        phrases = ([Piece(f"{word} "), Piece(flatten_text(value), "name")] for word, value in parts if value)
-        return end_sentence(join_texts(plain(f"This was set at {_shorten_time(origin['time'])}"), *phrases))
 
     def write_incident(self, incident: Json, precautions: list[str]) -> list[Block]:
         """Return the narrative of an incident, and those of its steps that are not among the precautions."""
@@ -170,7 +161,7 @@ class _Writer(AnswerWriter):
 
     def write_event(self, event: Json) -> list[Block]:
         number = f"This was transition {event['transition']}." if event["transition"] else ""
-        time = plain(f"{_shorten_time(event['time'])}:")
+        time = plain(f"{format_iso_time(event['time'])}:")
         blocks = make_paragraphs(join_texts(time, self.mark(flatten_text(event["summary"])), plain(number)))
         blocks += self._write_chain(event["chain"])
         blocks += make_paragraphs(*(self.write_sentence(each["text"]) for each in event["decisions"]))
