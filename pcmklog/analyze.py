@@ -257,7 +257,7 @@ def sequences(
     paths: Paths, name: str | None = None, wanted: Wanted | None = None, **options: Unpack[Options]
 ) -> dict[str, Any]:
     """List the startups and shutdowns, of all nodes or of one; for an id such as `s3`, give its steps."""
-    from pcmklog.query.kept_report import open_with_report
+    from pcmklog.query.quick_open import open_with_report
     from pcmklog.query.sequences.answer import ask_sequences
 
     done, report = open_with_report(list_paths(paths), options) or _examine_with_report(paths, options)

@@ -19,7 +19,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.data_formats import format_json
 from pcmklog.query.examined import Examined
 from pcmklog.query.sequences.answer import describe_tables
-from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
+from pcmklog.query.sequences.views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.data.settings_matrix import TOLD
 from pcmklog.report.data.step_table.tables import StepTables

@@ -34,10 +34,10 @@ from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_n
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import INTERNAL_ERROR, Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.kept_report import ReportVariant
 from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page.data import PageData
+from pcmklog.query.quick_open import ReportVariant
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines, mask_quoted_lines
 from pcmklog.report.data.paths import list_cited_files, list_short_paths

@@ -97,7 +97,7 @@ def _choose_text_zone(done: Examined, plan: ReportPlan) -> Zone:
             return edited_in
         if edited_in.rules != zone.rules:
             print_remark(f"warning: The reports use {zone.name}, but the times in your edits are in {edited_in.name}.")
-    from pcmklog.query.notes.local_times import find_stated_zone, find_time_in_prose
+    from pcmklog.query.notes.times import find_stated_zone, find_time_in_prose
 
     stated = find_stated_zone(done.store, done.notes)
     notes_zone = stated or done.typed_zone or zone

@@ -5,7 +5,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.database import saved
-from pcmklog.incidents.findings.saved import FINDINGS, load_saved_findings
+from pcmklog.database.results import unpickle_value
+from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.options import Options, find_unknown_options
@@ -19,6 +20,9 @@ SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "reda
 """Options that do not affect findings; `given` is compared with the saved clock options."""
 NARROWING = ("baseline", "window", "incident", "service", "notes")
 """Options that only the pipeline applies to the cached findings."""
+
+if TYPE_CHECKING:
+    from pcmklog.report.data.types import Report
 
 
 class SavedAnalysis(NamedTuple):
@@ -72,3 +76,30 @@ def open_if_current(
         return None
     store.cluster_shell = options.get("cluster_shell")
     return SavedAnalysis(store, old.bundle, findings)
+
+
+class ReportVariant(NamedTuple):
+    """What a report depends on besides the analysis.  `noted` are the headings that an author has filled in."""
+
+    stories: bool = True
+    application_lines: bool = True
+    noted: tuple[str, ...] = ()
+
+    @property
+    def name(self) -> str:
+        """The name of such a report among the results of a bundle."""
+        return ascii(self)
+
+
+WITH_SEQUENCES = (ReportVariant(stories=False), ReportVariant())
+"""The variants that are equal in all that they say about startups and shutdowns, the smaller first."""
+
+
+def open_with_report(paths: Sequence[Path], options: Options) -> tuple[SavedAnalysis, Report] | None:
+    """Open a cached bundle with its incidents and one of the reports `WITH_SEQUENCES`; None if the cache has none."""
+    names = [variant.name for variant in WITH_SEQUENCES]
+    if (opened := open_if_cached(paths, options, names)) is None:
+        return None
+    results = opened.store.results
+    name = next(name for name in names if name in results)
+    return opened._replace(incidents=results[INCIDENTS]), unpickle_value(results[name], {})

@@ -1,4 +1,4 @@
-"""Everything in a bundle about one name: a node, an address, a node id, a process, a resource or a sequence."""
+"""Collect and print everything about one name: a node, an address, a node id, a process, a resource or a sequence."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -8,19 +8,25 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.common.text_fit import wrap
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.query.data_formats import format_json
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
 from pcmklog.report.narrative.lengths import spell_outage, spell_total
 from pcmklog.report.narrative.outage_sentences import spell_begin
+from pcmklog.report.wording import flatten_text
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Row, Store
-from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local, shown_in
+from pcmklog.words import COMMAND, IN_UTC, Zone, clock, duration, format_iso, listing, local, shown_in
+
+MAX_ENTRIES = 40  # moments of a chapter on a terminal
+LABEL_WIDTH = 17
 
 
 class ProfileEntry(NamedTuple):
@@ -342,3 +348,68 @@ def _outage(row: Row, zone: Zone) -> str:
 def format_time(ts: float | None, zone: Zone) -> str:
     """Return the date and time in a zone."""
     return "an unknown time" if ts is None else local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
+
+
+def render_text(profiles: Sequence[Profile], width: int) -> str:
+    """Render the profiles of `pcmklog whois` for the terminal, truncating long sections with a note."""
+    text = "\n".join(_format_profile(profile, max(width, 60)) for profile in profiles)
+    return f"{text}\nTimes are in {profiles[0].zone.name}.\n"
+
+
+def render_json(profiles: Sequence[Profile]) -> str:
+    """Render the profiles of `pcmklog whois` as JSON, in full."""
+    return format_json([_serialize_profile(profile) for profile in profiles])
+
+
+def _format_profile(profile: Profile, width: int) -> str:
+    lines = [f"{flatten_text(profile.name)}: {flatten_text(profile.what)}"]
+    for name, value in profile.facts.items():
+        head = f"  {name:{LABEL_WIDTH}}"
+        # Only the steps of an advice are ours; other values may hold anything.
+        for part in value.splitlines() if name in ("Next", "In general") else [value]:
+            is_command = COMMAND.fullmatch(part.strip())
+            text = flatten_text(part)
+            lines += [f"{head}   {text.strip('`')}"] if is_command else wrap(text, width, head, " " * len(head))
+            head = " " * len(head)
+    for head, moments in profile.chapters.items():
+        lines += ["", head]
+        for moment in moments[:MAX_ENTRIES]:
+            stamp = f"  {_format_entry_time(moment, profile.zone)}  "
+            lines += wrap(flatten_text(moment.text), width, stamp, " " * len(stamp))
+        lines += (
+            [f"  ... and {len(moments) - MAX_ENTRIES:,} more: --format json has all"]
+            if len(moments) > MAX_ENTRIES
+            else []
+        )
+    for head, line in (("First line about it", profile.first), ("Last line about it", profile.last)):
+        if line:
+            lines += ["", f"{head}, {flatten_text(line.file)}:{line.line}", f"  {flatten_text(line.text)}"]
+    return "\n".join(lines) + "\n"
+
+
+def _format_entry_time(moment: ProfileEntry, zone: Zone) -> str:
+    return "before the logs    " if moment.ts is None else format_time(moment.ts, zone)
+
+
+def _serialize_profile(profile: Profile) -> dict[str, Any]:
+    return {
+        "name": profile.name,
+        "what": profile.what,
+        "facts": profile.facts,
+        "chapters": {
+            head: [{"at": format_iso(moment.ts), "text": moment.text} for moment in moments]
+            for head, moments in profile.chapters.items()
+        },
+        "first_line": _serialize_line(profile.first),
+        "last_line": _serialize_line(profile.last),
+    }
+
+
+def _serialize_line(line: RawLine | None) -> dict[str, Any] | None:
+    return line and {
+        "at": format_iso(line.ts),
+        "node": line.node,
+        "file": line.file,
+        "line": line.line,
+        "text": line.text,
+    }

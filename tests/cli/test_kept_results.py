@@ -15,7 +15,7 @@ from pcmklog.incidents.kept_results import load_or_compute
 from pcmklog.model import Given
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.cache.session import CacheSession
-from pcmklog.query.kept_report import ReportVariant
+from pcmklog.query.quick_open import ReportVariant
 from pcmklog.timeline import Wanted
 from tests.support.paths import SAMPLES
 

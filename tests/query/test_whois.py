@@ -8,8 +8,7 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
-from pcmklog.query import profiles
-from pcmklog.query.whois import find_profiles
+from pcmklog.query.whois import find_profiles, render_json, render_text
 from tests.support.paths import ROOT
 from tests.support.reports import examine_once
 
@@ -66,7 +65,7 @@ def test_a_finding_has_its_causes_and_its_log_lines(case):
     fenced = next(finding for finding in case.findings if finding.code == "FEN601")
     (found,) = asked(case, fenced.id.upper())
     assert found.facts["What"] == fenced.title
-    told = profiles.render_text([found], 100)
+    told = render_text([found], 100)
     assert all(f"{command}\n" in told for command in re.findall(r"(?m)^ +`(.+)`$", fenced.advice))
     assert [moment.text.split()[0] for moment in found.chapters["Caused by"]] == [*fenced.caused_by]
     assert "pacemaker.log:" in found.chapters["Log lines"][0].text
@@ -94,9 +93,9 @@ def test_what_nothing_is_called_is_one_sentence(case, name, said):
 
 def test_it_is_written_as_text_and_json(case):
     found = asked(case, "pcmk-3")
-    text = profiles.render_text(found, 80)
+    text = render_text(found, 80)
     assert max(len(line) for line in text.partition("\nFirst line")[0].splitlines()) <= 80
-    (told,) = json.loads(profiles.render_json(found))
+    (told,) = json.loads(render_json(found))
     assert told["chapters"]["Startups and shutdowns"][0]["at"].startswith("2026-11-22T06:59:24")
 
 

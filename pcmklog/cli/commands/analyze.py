@@ -27,7 +27,7 @@ from pcmklog.cli.options import (
     TimeRangeOptions,
     check_output,
 )
-from pcmklog.cli.outputs import is_analysed, list_input_paths, make_writer
+from pcmklog.cli.outputs import choose_file_stem, is_analysed, list_input_paths, make_writer, require_writable_folder
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.common.lazy_regex import compile_lazily
@@ -128,7 +128,6 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     chosen += [ReportFormat.HTML] if show and ReportFormat.HTML not in chosen else []
     check_output(chosen, to_stdout=to_stdout, show=show)
     from pcmklog.analyze import make_redactor
-    from pcmklog.cli.report_files import require_writable_folder
     from pcmklog.cli.report_zones import ReportPlan, assemble_reports, examine_for_plan
 
     if output and not to_stdout:
@@ -243,7 +242,6 @@ def save_reports(  # noqa: PLR0913 - what is written, where and how
     json_report: Report | None = None,
 ) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, with a number if an input has that name, and say where they are."""
-    from pcmklog.cli.report_files import choose_file_stem, require_writable_folder
     from pcmklog.report import name_report_files, write_reports
 
     def is_taken(stem: Path) -> bool:

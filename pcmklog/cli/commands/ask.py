@@ -40,7 +40,7 @@ from pcmklog.cli.options import (
     ReadOptions,
     check_output,
 )
-from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
+from pcmklog.cli.outputs import choose_file_stem, is_input, list_input_paths, make_writer, require_writable_folder
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.cli.words import TIMES, parse_arguments
 from pcmklog.common.windows import DAY_S
@@ -180,7 +180,6 @@ def split_question(words: Sequence[str]) -> tuple[list[str], str]:
 
 def _check_options(names: Sequence[str], model: ModelOptions, writing: AnswerOptions, reading: ReadOptions) -> None:
     """Raise PcmklogError for what would otherwise fail only after the model has answered."""
-    from pcmklog.cli.report_files import require_writable_folder
     from pcmklog.query.evidence.text import SMALLEST
 
     if len(names) > 1:
@@ -264,7 +263,5 @@ def _write_results(
 
 def _choose_unused_stem(wanted: Path) -> Path:
     """Return a name that no file has with any suffix, because a new answer is no new version of an earlier one."""
-    from pcmklog.cli.report_files import choose_file_stem
-
     names = [path.name for path in wanted.parent.glob("*")]
     return choose_file_stem(wanted, lambda stem: any(name.startswith(f"{stem.name}.") for name in names))

@@ -8,7 +8,7 @@ import typer
 
 from pcmklog.cli.app import app, prepare_analysis
 from pcmklog.cli.options import BundleArgument, FileOption, ReadOptions
-from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
+from pcmklog.cli.outputs import check_writable, list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -71,8 +71,6 @@ def export(
 
 def _check(target: ExportFormat, output: Path | None) -> None:
     """Refuse an output that would only fail after the work was done; raises PcmklogError."""
-    from pcmklog.cli.report_files import check_writable
-
     message = ""
     if output is None and target in FOLDERS:
         message = f"This writes several files: name a folder for them with --output (--to {target})."

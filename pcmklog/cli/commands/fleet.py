@@ -90,8 +90,7 @@ def add(
     if importlib.util.find_spec("distributed") is None:
         raise PcmklogError(MISSING)
     from pcmklog.cli.fleet.layout import is_log_name
-    from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
-    from pcmklog.cli.fleet.sources import list_bundles
+    from pcmklog.cli.fleet.sources import attach_adjacent_notes, attach_named_notes, list_bundles
     from pcmklog.cli.fleet.work import AddOptions
     from pcmklog.cli.fleet.work import add_bundles as added
 

@@ -65,8 +65,13 @@ def lines(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     from pcmklog.analyze import lines as found
-    from pcmklog.query.timeline.brief_lines import BRIEF_LIMIT, condense_lines, render_briefly
-    from pcmklog.query.timeline.line_limit import LineLimit
+    from pcmklog.query.timeline.line_output import (
+        BRIEF_LIMIT,
+        LineLimit,
+        condense_lines,
+        render_briefly,
+        render_line_table,
+    )
     from pcmklog.query.timeline.rawlines import drop_copies
     from pcmklog.query.timeline.rawlines import render as shown
 
@@ -86,8 +91,6 @@ def lines(  # noqa: PLR0913 - one parameter an option
     if brief:
         shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
     elif fmt != "text":
-        from pcmklog.query.timeline.line_tables import render_line_table
-
         shown = partial(render_line_table, fmt=fmt)
     with prepare_analysis(reading, bundles, [fmt]) as options:
         every = found(bundles, wanted, short_paths=short_paths, **options)
@@ -133,6 +136,6 @@ def _report_no_match(wanted: Wanted, options: Options) -> None:
 
 def _render_counts(counted: LineCounts, fmt: OutputFormat) -> Iterator[str]:
     from pcmklog.query.timeline.counts import render_histogram
-    from pcmklog.query.timeline.line_tables import render_count_table
+    from pcmklog.query.timeline.line_output import render_count_table
 
     return render_histogram(counted) if fmt == "text" else render_count_table(counted, fmt)

@@ -41,8 +41,8 @@ def whois(
     if not rest:
         raise PcmklogError("Name a bundle, and then what you want to know about: pcmklog whois BUNDLE node1.")
     from pcmklog.analyze import whois as found
-    from pcmklog.query import profiles
+    from pcmklog.query.whois import render_json, render_text
 
     with prepare_analysis(reading, bundles, [fmt]) as options:
         known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
-    write_paged(profiles.render_json(known) if fmt == "json" else profiles.render_text(known, get_terminal_width(100)))
+    write_paged(render_json(known) if fmt == "json" else render_text(known, get_terminal_width(100)))

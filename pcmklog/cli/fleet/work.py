@@ -94,8 +94,7 @@ class AddSummary:
 
 def analyze_source(source: BundleSource, known: Collection[str], options: AddOptions) -> BundleResult:
     """Analyse one bundle, unless the archive has the same content and nothing asks for it."""
-    from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
-    from pcmklog.cli.fleet.kept_notes import make_outline
+    from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors, make_outline
     from pcmklog.pipeline import examine
 
     number = ""
@@ -325,7 +324,7 @@ class _Batch:
                 self.unsettled = [row for row in self.unsettled if not _identities(row) & added]
             self.archive.add(rows, rows["bundles"][0]["added"][:7])
         if awaiting_notes:
-            from pcmklog.cli.fleet.kept_notes import restore_notes
+            from pcmklog.cli.fleet.causes import restore_notes
 
             self.warnings += restore_notes(self.archive, awaiting_notes)
         if replacements:

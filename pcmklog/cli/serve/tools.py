@@ -65,17 +65,17 @@ class Tools:
 
     def show(self, place: str = "", context: int = 5, *, diff: bool = False) -> Iterable[str]:
         """Show FILE[:LINE], or how the file differs between nodes; list the files of a FOLDER/, or else all."""
-        from pcmklog.query.show import answer, folders, output, reader
+        from pcmklog.query.show import answer, output, reader
 
         answer.check_request(place or None, context, diff=diff)
         files = reader.FileReader(self._done.store, self._clean, replaces_names=bool(self._names))
         links = self._done.bundle.links
-        if place.endswith("/") and not diff and (folder := folders.list_folder(files, links, place)):
+        if place.endswith("/") and not diff and (folder := answer.list_folder(files, links, place)):
             return output.render_text(folder)
         try:
             return output.render_text(answer.show_place(files, links, place or None, context, diff=diff))
         except PcmklogError:
-            if diff or not (folder := folders.list_folder(files, links, place)):
+            if diff or not (folder := answer.list_folder(files, links, place)):
                 raise
             return output.render_text(folder)
 

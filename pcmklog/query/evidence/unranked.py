@@ -17,7 +17,7 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.query.evidence.select import LEADS_AFTER_INCIDENT_S, Choice, find_report
 from pcmklog.query.evidence.types import UnrankedLists, UnrankedRow
 from pcmklog.query.examined import Examined
-from pcmklog.query.timeline.brief_lines import condense_lines
+from pcmklog.query.timeline.line_output import condense_lines
 from pcmklog.query.timeline.rawlines import read_placed_lines
 from pcmklog.report.narrative.entries import limit_rows, spell_prose, write_entry_lines
 from pcmklog.rules.engine.causes import load_graph

@@ -2,10 +2,9 @@
 
 parse.py      the text as sections and fields
 blocks.py     its Markdown as lines and code, without comments
-labels.py     which lines are labels and headings
-slips.py      which lines have a label that is nearly right
+labels.py     which lines are headings, labels, or labels that are nearly right
 phrases.py    what is a command or a sentence, by its words
-times.py      the time and zone of an entry for the timeline
+times.py      the times and zones in notes, and whether they match the logs
 entry_keys.py the entry of a timeline that is hidden or reworded
 part_edits.py the lines that edit the finished post-mortem
 citations.py  whether a cited line has its quotation

@@ -24,11 +24,11 @@ from pcmklog.query.notes.labels import (
     STEPS,
     TIMELINE_EDITS,
     WITHHELD,
+    read_slip,
     split_heading,
     split_label,
 )
 from pcmklog.query.notes.phrases import ends_sentence, is_command, is_sentence
-from pcmklog.query.notes.slips import read_slip
 from pcmklog.report.blocks.code_blocks import LANGUAGE, SHELL
 from pcmklog.report.notes.anchors import is_reference
 

@@ -20,9 +20,8 @@ from pcmklog.query.notes.entry_keys import (
 )
 from pcmklog.query.notes.grouping import Group, group_sections
 from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, ZONE_LABELS, split_label
-from pcmklog.query.notes.local_times import describe_local_entry, find_stated_zone
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
-from pcmklog.query.notes.times import TIME, read_event
+from pcmklog.query.notes.times import TIME, describe_local_entry, find_stated_zone, read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report import facts

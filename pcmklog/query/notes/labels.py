@@ -1,8 +1,11 @@
-"""Recognise the lines that give notes their structure: labels and headings."""
+"""Recognise the lines that give notes their structure: headings, labels, and labels that are nearly right."""
 
 import re
+from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.parsers.software.spelling import count_edits
+from pcmklog.query.notes.entry_keys import BARE_KEY
 from pcmklog.report.notes.anchors import is_anchor
 
 LABELS = {
@@ -35,6 +38,33 @@ HEADING = compile_lazily(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-
 INCIDENT_LEVEL = 2
 MODEL_AUTHOR = "a language model"  # how the first `Author` of a model's notes begins
 
+HIDE, REWORD, REJECTED = "hide entry", "reword entry", "rejected"
+EDIT_VERBS = {"hide": HIDE, "hidden": HIDE, "reword": REWORD, "reworded": REWORD}
+SIMILAR_VERBS = {
+    **dict.fromkeys(("remove", "delete", "drop", "omit", "exclude", "skip", "suppress", "redact"), HIDE),
+    **dict.fromkeys(("edit", "change", "rename", "replace", "rephrase", "rewrite"), REWORD),
+}
+ENTRY_NOUNS = ("entry", "entries", "event", "events", "line", "lines")
+OTHER_FORMS = {
+    "rejection": REJECTED, "rejections": REJECTED, "rejectedcause": REJECTED, "rejectedcauses": REJECTED,
+    "rejectedbecause": REJECTED, "causes": "cause", "rootcause": "cause", "rootcauses": "cause", "fixes": "fix",
+    "summaries": "summary", "impacts": "impact", "evidences": "evidence", "timelines": "timeline",
+    "timelineentry": "timeline", "timelineentries": "timeline", "preventions": "prevention", "authors": "author",
+    "notes": "note",
+}  # fmt: skip
+SENTENCE_OPENERS = ("now", "note")  # without a colon, these are ordinary words
+MAX_SHORT_LABEL = 4  # letters; another letter makes another word of such a label
+
+OPENING = compile_lazily(
+    r"[*_`]*(?P<words>[A-Za-z][A-Za-z _-]{1,30}?)"
+    rf"(?:[*_`]* *(?P<colon>[:\uff1a])(?!//)(?:[*_`]+(?!\S))?|[*_`]*(?: *[;=]| +[-\u2013\u2014](?= )|$)|[*_`]+(?= )"
+    rf"|[,.]?(?= +(?:`?{BARE_KEY}|\d\d?:\d\d)))\s*(?P<value>.*)"
+)
+SENTENCE_AFTER_LABEL = compile_lazily(
+    r"(?P<words>Rejected(?=,? (?:because|since|as|the|this|pcmklog)\b)|(?:Rejected|Cause)(?= [A-Z][a-z]* ))"
+    r"(?P<value>.*)"
+)
+
 
 def split_label(line: str) -> tuple[str, str]:
     """Return the word before a colon in lower case, and the rest without the end of its emphasis."""
@@ -54,3 +84,73 @@ def split_heading(line: str) -> tuple[int, str]:
         return int(heading["level"] or len(heading["marks"])), heading["title"].strip("#*_` ")
     title = line.strip("*_: ")
     return INCIDENT_LEVEL * is_anchor(title), title
+
+
+class Slip(NamedTuple):
+    """A line whose label is nearly right.  It is carried out only if its meaning `is_certain`."""
+
+    label: str  # a key of LABELS
+    value: str
+    is_certain: bool
+
+
+def read_slip(line: str) -> Slip | None:
+    """Return what a line without a known label probably means, or None if it is ordinary text.
+
+    >>> read_slip("Hide entries: n1/messages:7"), read_slip("Hide the banner.")
+    (Slip(label='hide entry', value='n1/messages:7', is_certain=True), None)
+    """
+    line = line.lstrip("> ")
+    if heading := HEADING.fullmatch(line):
+        line = heading["title"]
+    elif bullet := BULLET.match(line):
+        line = line[bullet.end() :]
+    if opening := OPENING.fullmatch(line):
+        name = re.sub(r"(?i) (?:the|this|timeline)(?= )|[ _-]", "", opening["words"]).lower()
+        if slip := _read_edit(name, opening):
+            return slip
+        if heading:  # any other heading is a title, such as "Notes"
+            return Slip(REJECTED, opening["value"], is_certain=True) if OTHER_FORMS.get(name) == REJECTED else None
+        if opening["words"][0].isupper() and (slip := _read_other(name, opening)):
+            return slip
+    if not heading and (sentence := SENTENCE_AFTER_LABEL.fullmatch(line)):
+        return Slip(sentence["words"].lower(), sentence["value"].strip(), is_certain=False)
+    return None
+
+
+def _read_edit(name: str, opening: re.Match[str]) -> Slip | None:
+    """Read a variant of `Hide entry` or `Reword entry`.  The key of an entry after it confirms the meaning."""
+    value, has_colon = opening["value"], bool(opening["colon"])
+    has_key = bool(re.match(rf"`?{BARE_KEY}", value))
+    for verb, label in EDIT_VERBS.items():
+        if name == verb and (has_key or (has_colon and opening["words"][0].isupper())):
+            return Slip(label, value, is_certain=True)
+        edits = min(count_edits(name, verb + noun) for noun in ENTRY_NOUNS) if name[0] == verb[0] else len(name)
+        if edits <= 1 and (has_key or has_colon or name.startswith(f"{verb}entr")):
+            return Slip(label, value, is_certain=True)
+    for verb, label in EDIT_VERBS.items():
+        if has_key and (count_edits(name, verb) <= 1 or count_edits(name, f"{verb}entry") <= 2):
+            return Slip(label, value, is_certain=False)
+    for verb, label in SIMILAR_VERBS.items():
+        is_about_entry = name in (f"{verb}entry", f"{verb}entries") or (name == verb and has_colon)
+        if has_key and is_about_entry:
+            return Slip(label, value, is_certain=False)
+    return None
+
+
+def _read_other(name: str, opening: re.Match[str]) -> Slip | None:
+    """Read another form of a label, a label with a typing slip, or a label that lacks its colon."""
+    value = opening["value"]
+    if not opening["colon"]:
+        label = OTHER_FORMS.get(name, name)
+        return Slip(label, value, is_certain=False) if label in LABELS and label not in SENTENCE_OPENERS else None
+    if name in OTHER_FORMS or name in LABELS:
+        return Slip(OTHER_FORMS.get(name, name), value, is_certain=True)
+    meant = next((label for label in LABELS if _is_typo(name, label)), None)
+    return Slip(meant, value, is_certain=False) if meant and name not in CASE_LABELS else None
+
+
+def _is_typo(name: str, label: str) -> bool:
+    if name[0] != label[0] or (len(label) <= MAX_SHORT_LABEL and set(name) != set(label)):
+        return False
+    return count_edits(name, label.replace(" ", "")) <= 1

@@ -1,16 +1,18 @@
-"""Format the answer of `pcmklog sequences` as text, Markdown, CSV or JSON."""
+"""Format the answer of `pcmklog sequences` as text, Markdown, CSV or JSON.  `compare` shares its step tables."""
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
+from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.query.data_formats import format_csv
-from pcmklog.query.sequences.table_views import format_tables_as_markdown, format_tables_as_text
 from pcmklog.report import facts, json_view, use_report_zone, wording
-from pcmklog.report.blocks.model import plain
+from pcmklog.report.blocks.model import Block, Document, Paragraph, Section, plain
 from pcmklog.report.blocks.quotations import format_message
 from pcmklog.report.facts import Row
+from pcmklog.report.markdown.document import list_blocks
 from pcmklog.report.markdown.markup import escape_markdown, format_table
+from pcmklog.report.parts.step_table import write_table
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
 from pcmklog.report.sequences.timing import format_offset, format_seconds
 from pcmklog.report.text.lines import paint_line, style_text, wrap_line
@@ -29,6 +31,8 @@ Cells = list[str]
 MIN_TURNS = 3
 MAX_RANGES = 3
 COMPARED = ("outcome", "problem", "stack", "corosync", "pacemaker")
+
+MORE_TABLES = "Further sequences went wrong. To see their tables, give an ID, a node or a time range."
 
 
 def render_sequences(answer: Row, fmt: str = "text", width: int = 100) -> str:
@@ -273,3 +277,25 @@ def _format_ids(entries: Sequence[Row]) -> str:
     if len(ranges) > MAX_RANGES:
         ranges[MAX_RANGES - 1 : -1] = ["..."]
     return ",".join(ranges) or "-"
+
+
+def _write_tables(answer: Row) -> Iterator[Section]:
+    writer = AnswerWriter((), answer.get("short_paths", ()), "engineer")
+    tables = answer.get("tables", ())
+    for table in tables:
+        blocks: list[Block] = write_table(writer, table)
+        if table is tables[-1] and answer.get("has_more_tables"):
+            blocks.append(Paragraph(plain(MORE_TABLES)))
+        yield Section(plain(table["caption"]), blocks)
+
+
+def format_tables_as_text(answer: Row, width: int) -> Iterator[str]:
+    """Yield the lines of the tables, with an empty line before each table."""
+    for section in _write_tables(answer):
+        yield from ("", *render_blocks([section], width, colour=False).splitlines())
+
+
+def format_tables_as_markdown(answer: Row) -> Iterator[str]:
+    """Yield the blocks of the tables."""
+    for section in _write_tables(answer):
+        yield from list_blocks(Document(section.heading, section.blocks), level=2)

@@ -1,8 +1,8 @@
-"""Answer `pcmklog show` from an analysed bundle, with the cited lines of a file or the copies on all nodes."""
+"""Answer `pcmklog show`: a list of files, the cited lines of one file, or its copies on all nodes."""
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
 from pcmklog.ingest.identity.host_keys import drop_domain
@@ -19,7 +19,7 @@ from pcmklog.query.show.citations import (
 from pcmklog.query.show.comparison import compare_copies, group_copies, list_missing_nodes
 from pcmklog.query.show.files import StoredFile, find_paths_ending_with, list_files
 from pcmklog.query.show.reader import FileReader, is_log
-from pcmklog.query.show.types import FileList, FileText, NumberedLine, Shown
+from pcmklog.query.show.types import BundleFile, FileList, FileText, NumberedLine, Shown
 from pcmklog.report.data.paths import split_path
 from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.words import listing, natural
@@ -42,8 +42,7 @@ def show_place(reader: FileReader, links: Mapping[str, str], place: str | None, 
     namesakes = _list_namesakes(reader, links, place) if place and not diff else []
     files = namesakes or list_files(reader.store, links, reader.clean)
     if place is None:
-        listed = (file.shown for file in files)
-        return FileList(tuple(sorted(listed, key=lambda file: (natural(file.node or ""), file.path))))
+        return _sort_files(file.shown for file in files)
     citation, matches = resolve_citation(files, place)
     if diff:
         return compare_copies(reader, _find_copies(files, citation.name, matches), context)
@@ -199,3 +198,21 @@ def _number_lines(reader: FileReader, file: StoredFile, windows: Spans, cited: S
             is_cited = any(low <= number <= high for low, high in cited)
             yield NumberedLine(number + file.shown.first_line - 1, text, is_cited)
         done = max(done, end)
+
+
+def list_folder(reader: FileReader, links: Mapping[str, str], place: str) -> FileList | None:
+    """Return the files below a folder, if any; it is named by the end of its shown path, perhaps behind its node."""
+    wanted = split_path(place)
+    files = [file.shown for file in list_files(reader.store, links, reader.clean)]
+    below = [file for file in files if _is_below(file, wanted)]
+    below = below or [file for file in files if [file.node] == wanted[:1] and _is_below(file, wanted[1:])]
+    return _sort_files(below) if below else None
+
+
+def _is_below(file: BundleFile, wanted: list[str]) -> bool:
+    parts = split_path(file.path)
+    return any(parts[at : at + len(wanted)] == wanted for at in range(len(parts) - len(wanted)))
+
+
+def _sort_files(files: Iterable[BundleFile]) -> FileList:
+    return FileList(tuple(sorted(files, key=lambda file: (natural(file.node or ""), file.path))))

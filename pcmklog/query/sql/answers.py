@@ -19,10 +19,8 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import REPORT_RESOLUTION_S
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays, open_database
-from pcmklog.query.sql.bounds import ALL, infer_time_bounds
+from pcmklog.query.sql.bounds import ALL, infer_text_patterns, infer_time_bounds, may_see_text, parse_select
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
-from pcmklog.query.sql.syntax import parse_select
-from pcmklog.query.sql.text_patterns import infer_text_patterns, may_see_text
 from pcmklog.report.privacy.secrets.configured import is_secret_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
 from pcmklog.report.privacy.secrets.patterns import HIDDEN

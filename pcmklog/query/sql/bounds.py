@@ -1,19 +1,35 @@
-"""Which part of the log a question needs: the times that its conditions allow.
+"""Read from the syntax tree of a query which part of the log it needs: which times, which patterns, and the text.
 
 The log of a large bundle has millions of lines, and most questions are about a few seconds of it.
 """
 
 import json
+import re
 from collections.abc import Iterator
 from math import inf
+from typing import Any
 
 import duckdb
 
-from pcmklog.query.sql.syntax import Node, list_nodes
+from pcmklog.database import views
 
 LATER = frozenset({"COMPARE_GREATERTHAN", "COMPARE_GREATERTHANOREQUALTO"})
 EARLIER = frozenset({"COMPARE_LESSTHAN", "COMPARE_LESSTHANOREQUALTO"})
 ALL = (-inf, inf)
+
+Node = dict[str, Any]
+
+LIKE = frozenset({"~~", "~~*"})
+CONTAINS = frozenset({"contains", "starts_with", "prefix", "^@", "ends_with", "suffix"})
+REGEX = frozenset({"regexp_matches", "regexp_full_match"})
+CHANGES_CASE = frozenset({"lower", "upper", "lcase", "ucase"})
+WILDCARDS = {"%": ".*", "_": "."}
+Names = set[tuple[str, ...]]
+"""The ways in which a query can name the column `log.text`."""
+
+TEXT = "text"
+PLAIN_SOURCES = frozenset({"BASE_TABLE", "JOIN", "SUBQUERY", "EMPTY", "EXPRESSION_LIST"})
+"""Others take columns without naming them, as PIVOT and SUMMARIZE do, or a table by a string, as `query_table` does."""
 
 
 def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node, table: str = "log") -> tuple[float, float]:
@@ -75,3 +91,151 @@ def _limits(where: Node, times: set[tuple[str, ...]]) -> Iterator[tuple[bool, No
 
 def _is_time(node: Node, times: set[tuple[str, ...]]) -> bool:
     return node["class"] == "COLUMN_REF" and tuple(name.lower() for name in node["column_names"]) in times
+
+
+def parse_select(opened: duckdb.DuckDBPyConnection, query: str) -> Node | None:
+    """Return the syntax tree of a SELECT statement; None for any other statement, and for what is none."""
+    try:
+        tree: Node = json.loads(opened.execute("select json_serialize_sql(?::varchar)", [query]).fetchall()[0][0])
+    except duckdb.Error:
+        return None
+    return tree if tree.get("statements") else None
+
+
+def list_nodes(tree: Any) -> Iterator[Node]:
+    """Yield every object of a tree."""
+    if isinstance(tree, dict):
+        yield tree
+    for each in tree.values() if isinstance(tree, dict) else tree if isinstance(tree, list) else ():
+        yield from list_nodes(each)
+
+
+def infer_text_patterns(tree: Node) -> list[str]:
+    """Return RE2 patterns that the text of each row of `log` matches, in any case, if the row affects the answer.
+
+    The query must have no views or macros of the user, which its syntax tree does not show.
+    """
+    nodes = [*list_nodes(tree)]
+    reads_once = sum(str(node.get("table_name")).lower() == views.LOG for node in nodes) == 1
+    if not reads_once or any(node.get("type") == "TABLE_FUNCTION" or node.get("sample") for node in nodes):
+        return []
+    for node in nodes:
+        if node.get("type") == "SELECT_NODE" and node["where_clause"] and (alias := _find_log(node["from_table"])):
+            return [*filter(None, _list_patterns(node["where_clause"], {("text",), (alias, "text")}))]
+    return []
+
+
+def _find_log(source: Node) -> str | None:
+    """Return the name of the log if a query reads it directly or in a join that pairs each row on its own."""
+    if source.get("column_name_alias"):
+        return None
+    if source["type"] == "BASE_TABLE" and source["table_name"].lower() == views.LOG:
+        return str(source["alias"] or views.LOG).lower()
+    if source["type"] == "JOIN" and source["join_type"] == "INNER" and source["ref_type"] in ("REGULAR", "CROSS"):
+        return _find_log(source["left"]) or _find_log(source["right"])
+    return None
+
+
+def _list_patterns(condition: Node, names: Names) -> Iterator[str]:
+    if condition["type"] == "CONJUNCTION_AND":
+        for child in condition["children"]:
+            yield from _list_patterns(child, names)
+    elif condition["type"] == "CONJUNCTION_OR":
+        branches = [max(_list_patterns(child, names), key=len, default="") for child in condition["children"]]
+        yield "|".join(f"(?:{branch})" for branch in branches) if all(branches) else ""
+    elif condition["type"] == "COMPARE_EQUAL" and _is_text(condition["left"], names):
+        yield re.escape(_read_string(condition["right"]) or "")
+    elif condition["class"] == "FUNCTION":
+        yield _convert_call(condition, names)
+
+
+def _convert_call(call: Node, names: Names) -> str:
+    """Return the pattern that a function requires.  The empty pattern requires nothing."""
+    function, arguments = call["function_name"].lower(), _list_arguments(call)
+    if not arguments or not _is_text(arguments[0], names):
+        return ""
+    match [*map(_read_string, arguments[1:])]:
+        case [str(value)] if function in LIKE and "\\" not in value:
+            return "".join(WILDCARDS.get(character) or re.escape(character) for character in value)
+        case [str(value)] if function in CONTAINS:
+            return re.escape(value)
+        case [str(value)] | [str(value), "i" | "c"] if function in REGEX:
+            return value
+    return ""
+
+
+def _is_text(expression: Node, names: Names) -> bool:
+    if expression["class"] == "FUNCTION" and expression["function_name"].lower() in CHANGES_CASE:
+        arguments = _list_arguments(expression)
+        return len(arguments) == 1 and _is_text(arguments[0], names)
+    return expression["class"] == "COLUMN_REF" and tuple(map(str.lower, expression["column_names"])) in names
+
+
+def _list_arguments(call: Node) -> list[Node]:
+    """Return the arguments of a plain call, in the trees of DuckDB 1 and 2.  `x.contains(y)` is not a plain call."""
+    arguments = call.get("arguments", ())
+    if call.get("schema") or any(argument.get("name") for argument in arguments):
+        return []
+    return [*call.get("children", ()), *(argument["expression"] for argument in arguments)]
+
+
+def _read_string(expression: Node) -> str | None:
+    if expression["class"] != "CONSTANT":
+        return None
+    if literal := expression.get("literal"):  # DuckDB 2
+        return str(literal.get("text", "")) if literal["kind"] == "STRING" else None
+    value = expression["value"]
+    return str(value["value"]) if value["type"]["id"] == "VARCHAR" and not value["is_null"] else None
+
+
+# ----------------------------------------------------------------------
+# Tell whether a query can see the text of the log's lines, which costs far more than their times and places.
+#
+# A wrong answer shows no secret: the rows for a query that cannot see the text have none, not one that is unmasked.
+
+
+def may_see_text(tree: Node) -> bool:
+    """Return False only if the answer to the query with this syntax tree does not depend on `log.text`.
+
+    It must have no views or macros of the user, into which the tree gives no look.
+    """
+    nodes = [*list_nodes(tree)]
+    sources = [node[key] for node in nodes if "class" not in node for key in _list_source_keys(node)]
+    if any(source["type"] not in PLAIN_SOURCES for source in sources):
+        return True
+    tables = [source for source in sources if source["type"] == "BASE_TABLE"]
+    logs = [table for table in tables if table["table_name"].lower() == views.LOG]
+    if not logs:
+        return False
+    holders = [*logs, *(source for source in sources if source["type"] == "JOIN")]
+    if any(source.get("column_name_alias") for source in holders):
+        return True
+    rows = {views.LOG, *(source["alias"].lower() for source in holders if source.get("alias"))}
+    orders = [node["expression"] for node in nodes if "null_order" in node and _is_order_by_all(node["expression"])]
+    return any(_may_name_text(node, rows) for node in nodes if not any(node is order for order in orders))
+
+
+def _list_source_keys(node: Node) -> Iterator[str]:
+    """Yield the keys under which a part of a query has what it reads."""
+    if node.get("from_table"):
+        yield "from_table"
+    if node.get("type") == "JOIN":
+        yield from ("left", "right")
+
+
+def _is_order_by_all(expression: Node) -> bool:
+    """Return whether it is the ALL of ORDER BY, which stands for the selected columns only."""
+    return expression["class"] == "STAR" and expression["columns"] and not expression.get("expr")
+
+
+def _may_name_text(node: Node, rows: set[str]) -> bool:
+    """Return whether a part of a query takes the text by name, among all columns, or in one of the `rows`."""
+    if node.get("class") == "COLUMN_REF":
+        names = [name.lower() for name in node["column_names"]]
+        return TEXT in names or names[-1] in rows
+    if node.get("class") in ("FUNCTION", "WINDOW"):  # in `text.upper()`, the column stands where a schema would
+        path = (node.get("catalog", ""), node.get("schema", ""), *node.get("qualified_name", {}).get("path", ())[:-1])
+        return any(name.lower() in {TEXT, *rows} for name in path)
+    if node.get("type") == "JOIN":
+        return node["ref_type"] == "NATURAL" or TEXT in (name.lower() for name in node.get("using_columns", ()))
+    return node.get("class") in ("STAR", "POSITIONAL_REFERENCE")

@@ -11,8 +11,7 @@ from pcmklog.query.search.found_lines import get_log_index, sort_lines
 from pcmklog.query.search.log_search import Scope, search_logs
 from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql.answers import insert_shapes
-from pcmklog.query.sql.bounds import ALL, infer_time_bounds
-from pcmklog.query.sql.syntax import Node, list_nodes, parse_select
+from pcmklog.query.sql.bounds import ALL, Node, infer_time_bounds, list_nodes, parse_select
 from pcmklog.store import Store
 
 INSERT_LINES = f"insert into {views.SCHEMA}.log select to_timestamp(ts), node, file, line, text from batch"  # noqa: S608 - our own name

@@ -16,8 +16,7 @@ from functools import lru_cache
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.text_fit import measure_width, pad_to_width, shorten_to_width
 from pcmklog.model import DatedFinding, Finding
-from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry, get_row_time
-from pcmklog.query.timeline.topics import load_topics
+from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry, get_row_time, load_topics
 from pcmklog.report.wording import flatten_text, format_count, format_exact_duration
 from pcmklog.words import IN_UTC, Zone, day, local
 

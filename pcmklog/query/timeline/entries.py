@@ -2,8 +2,9 @@
 
 import re
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cache
 from importlib.resources import files
 from itertools import groupby
 from operator import attrgetter
@@ -14,11 +15,11 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
 
+from pcmklog.common import packaged
 from pcmklog.common.times import keep_dated_findings
 from pcmklog.model import DatedFinding, Finding, Line, PcmklogError
 from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
 from pcmklog.query.timeline import fields
-from pcmklog.query.timeline.topics import load_topics
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.state.sequences.late_lines import list_late_lines
@@ -337,3 +338,10 @@ def _list_condition_changes(store: Store, nodes: Sequence[str]) -> dict[str, lis
         own = (ConditionChange(since, view.condition, view.dc == node) for since, _, view in views.get(node, ()))
         found[node] = [next(same) for _, same in groupby(own, lambda change: change[1:])]
     return found
+
+
+@cache
+def load_topics() -> Mapping[str, str]:
+    """Map each kind of event to its topic, such as quorum or fencing; routine events have none."""
+    told = packaged.table(__package__, "topics.toml")
+    return {kind: topic for topic, kinds in told.items() for kind in kinds}

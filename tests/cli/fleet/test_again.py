@@ -9,7 +9,7 @@ import pytest
 from distributed import LocalCluster
 
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
-from pcmklog.cli.fleet.kept_notes import move_conclusions
+from pcmklog.cli.fleet.causes import move_conclusions
 from pcmklog.cli.fleet.sources import list_bundles
 from pcmklog.cli.fleet.work import AddOptions, add_bundles
 from tests.support.paths import ROOT, unpack_sample

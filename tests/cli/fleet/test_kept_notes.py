@@ -12,9 +12,8 @@ from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.causes import build_tables_and_report
 from pcmklog.cli.fleet.cited_lines import find_similar_lines
 from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
-from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
 from pcmklog.cli.fleet.rows import add_bundle_id
-from pcmklog.cli.fleet.sources import list_bundles
+from pcmklog.cli.fleet.sources import attach_adjacent_notes, attach_named_notes, list_bundles
 from pcmklog.cli.fleet.work import add_bundles
 from pcmklog.model import PcmklogError
 from pcmklog.query.notes.parse import parse_notes

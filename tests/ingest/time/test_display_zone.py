@@ -9,11 +9,11 @@ import pytest
 
 from pcmklog.analyze import analyze, answers, build_report, examine, lines, timeline, transitions, whois
 from pcmklog.model import Given
-from pcmklog.query import profiles
 from pcmklog.query import timeline as timelines
 from pcmklog.query.sql import format_result
 from pcmklog.query.timeline import rawlines
 from pcmklog.query.transitions import text as transitions_text
+from pcmklog.query.whois import render_text
 from pcmklog.report import render, use_report_zone
 from pcmklog.report.wording import format_other_zones
 from pcmklog.timeline import Wanted
@@ -100,7 +100,7 @@ VIEWS = {
     "report": (examine, (), lambda done: render(build_report(done), "text")),
     "timeline": (timeline, (Wanted(),), lambda found: timelines.render(found, "text")),
     "lines": (lines, (Wanted(),), lambda found: "".join(rawlines.render(found))),
-    "whois": (whois, ("f1",), lambda found: profiles.render_text(found, 100)),
+    "whois": (whois, ("f1",), lambda found: render_text(found, 100)),
     "transitions": (transitions, ("4",), lambda found: transitions_text.render_details(found, 100)),
     "sql": (answers, (), lambda found: "".join(format_result(next(found.ask("from events")), "table"))),
 }

@@ -7,9 +7,8 @@ import pytest
 
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.time.display import AUTO, choose_display_zone, parse_display_zone
-from pcmklog.query.notes.local_times import find_stated_zone
 from pcmklog.query.notes.parse import parse_notes
-from pcmklog.query.notes.times import read_event
+from pcmklog.query.notes.times import find_stated_zone, read_event
 from pcmklog.query.timeline.time_parser import TimeContext, format_exact_time, parse_time
 from pcmklog.query.timeline.zone_hint import explain_typed_times
 

@@ -14,8 +14,8 @@ from pcmklog.common.text_fit import measure_width
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
 from pcmklog.query.timeline import build_timeline, filters, render
+from pcmklog.query.timeline.entries import load_topics
 from pcmklog.query.timeline.time_parser import TimeContext, parse_duration, parse_time
-from pcmklog.query.timeline.topics import load_topics
 from pcmklog.timeline import Wanted
 from pcmklog.words import Zone, shown_in
 from tests.support.logs import COROSYNC_START, bundle, corosync, text

@@ -6,7 +6,8 @@ import pytest
 
 from pcmklog.analyze import analyze, check
 from pcmklog.model import PcmklogError
-from pcmklog.query.checks import render_json, render_text
+from pcmklog.query.checks import render_text
+from pcmklog.query.data_formats import format_json
 from tests.rules.checks.bundles import by_status, corosync, write
 from tests.rules.checks.cibs import MONITOR, ban, cib, online, pairs, primitive
 from tests.support.documents import cut_section, fold
@@ -104,7 +105,7 @@ def test_each_node_is_struck_out_and_what_is_missing_is_named(tmp_path):
     shown = render_text(answer, 200)
     assert "If a fails, ip and web cannot run because location constraint ip" in fold(shown)
     assert "\x9b" not in shown
-    assert json.loads(render_json(answer))["schema"] == "pcmklog.check/1"
+    assert json.loads(format_json(answer))["schema"] == "pcmklog.check/1"
 
 
 def test_a_bundle_without_configuration_is_refused(tmp_path):
