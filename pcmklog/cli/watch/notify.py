@@ -6,9 +6,9 @@ import shlex
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from time import monotonic
-from typing import IO, Any, NamedTuple
+from typing import Any
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident
 from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
@@ -44,7 +44,7 @@ def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
     lines += [INDENT + flatten_text(sentence) for sentence in details["brief"]]
     lines += [f"{INDENT}Not back yet: {flatten_text(listing(details['away']))}."] if details["away"] else []
     if event.what != RESOLVED:
-        lines += [f"{INDENT}{row.label}: {flatten_text(row.text)}" for row in _list_rows(details)]
+        lines += [INDENT + flatten_text(row) for row in _list_diagnosis(details)]
         lines += [f"{INDENT}{flatten_text(line['file'])}: {flatten_text(line['text'])}" for line in details["log"][:1]]
         lines += [f"{INDENT}Next: {flatten_text(details['next'])}"] if details["next"] else []
     return "".join(f"{line}\n" for line in lines)
@@ -52,12 +52,9 @@ def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
 
 def format_json(event: IncidentEvent) -> str:
     """Format an event as one line of JSON."""
-    text = json.dumps(_to_dict(event), ensure_ascii=False)
+    fields = {"event": event.what, "key": event.key, "times": event.times, "first": event.first, **event.details}
+    text = json.dumps(fields, ensure_ascii=False)
     return escape_json_controls(text.encode("utf-8", "replace").decode()) + "\n"
-
-
-def _to_dict(event: IncidentEvent) -> Details:
-    return {"event": event.what, "key": event.key, "times": event.times, "first": event.first, **event.details}
 
 
 def _format_day(details: Details) -> str:
@@ -117,19 +114,14 @@ class NotifyCommand:
 
     def _run(self, event: IncidentEvent) -> None:
         with tempfile.TemporaryFile() as file:
-            _write_event(file, event)
+            file.write(format_json(event).encode())
+            file.seek(0)  # this also flushes it
             try:
                 process = subprocess.Popen(self._words, stdin=file, env=os.environ | _build_environment(event))  # noqa: S603 - as the user wrote it
             except OSError as error:
                 self._warn(f"--exec: {self._words[0]} cannot be run: {error.strerror}.")
                 return
         self._running.append((process, monotonic() + COMMAND_TIMEOUT_S))
-
-
-def _write_event(file: IO[bytes], event: IncidentEvent) -> None:
-    file.write(format_json(event).encode())
-    file.flush()
-    file.seek(0)
 
 
 def _build_environment(event: IncidentEvent) -> dict[str, str]:
@@ -164,29 +156,21 @@ def describe_start(names: Sequence[str], before: Sequence[DetectedIncident]) -> 
     return f"{watched}. Before now: {count}: {_format_day(latest)}{latest['title']}"
 
 
-class DiagnosisRow(NamedTuple):
-    """One labelled row of a diagnosis, with the log line that supports it."""
-
-    label: str
-    text: str
-    evidence: Mapping[str, Any] | None = None
-
-
-def _list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
-    """Return the statements of an incident, then what was searched and ruled out; its sentences have the chain."""
+def _list_diagnosis(incident: Details) -> Iterator[str]:
+    """Yield the statements of an incident, then what was searched and ruled out; its sentences have the chain."""
     diagnosis = incident.get("diagnosis") or {}
-    statements = (one for one in diagnosis.get("statements") or () if one["role"] not in ("trigger", "cause"))
-    rows = [_describe(statement, incident.get("began")) for statement in statements]
+    for statement in diagnosis.get("statements") or ():
+        if statement["role"] not in ("trigger", "cause"):
+            yield _describe(statement, incident.get("began"))
     if node := diagnosis.get("searched"):
-        rows.append(DiagnosisRow("Searched", f"no reason was found in the logs of {node}"))
+        yield f"Searched: no reason was found in the logs of {node}"
     if ruled_out := diagnosis.get("ruled_out"):
-        rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
-    return rows
+        yield f"Checked: {'; '.join(ruled_out)}"
 
 
-def _describe(statement: Mapping[str, Any], began: str | None) -> DiagnosisRow:
+def _describe(statement: Mapping[str, Any], began: str | None) -> str:
     when = wording.format_timestamp(statement["at"], began).split(".")[0] if statement["at"] else ""
     where = " ".join(filter(None, (when, statement["node"] != NOBODY and statement["node"])))
     text = f"{where}{': ' * bool(where)}{statement['text']}{BASES.get(statement['basis'], '')}"
     label = LABELS.get(statement["role"]) or facts.capitalize_sentence(statement["role"])
-    return DiagnosisRow(label, text, next(iter(statement["evidence"]), None))
+    return f"{label}: {text}"
