@@ -6,10 +6,11 @@ vertical tab, printed pages begin with a form feed, and a file that was open whe
 truncated under a daemon, begins with zeros.
 """
 
-from collections.abc import Callable
+from collections.abc import Iterator
+from functools import partial
 from typing import NamedTuple
 
-from pcmklog.bundle.streams import CHUNK, Stream
+from pcmklog.bundle.streams import CHUNK, Stream, open_pieces
 from pcmklog.bundle.text import is_text
 from pcmklog.common.decoding import make_decoder, name_marked_encoding
 from pcmklog.common.lazy_regex import compile_lazily
@@ -20,7 +21,6 @@ SEPARATED_BY = (b"\x0b", b"\x0c", b"\xe2\x80\xa8", b"\xe2\x80\xa9")
 SEPARATORS = compile_lazily(rb"(?:\xe2\x80[\xa8\xa9]|\x0b)(?:\r?\n)?|\x0c")
 BEGUN = compile_lazily(rb"(?:(?:\xe2\x80[\xa8\xa9]|\x0b)\r?|\xe2\x80?)\Z")
 LONGEST_BEGUN = 4  # bytes
-Convert = Callable[[bytes, bool], bytes]
 
 
 class Utf8Stream(NamedTuple):
@@ -38,12 +38,12 @@ def convert_to_utf8(stream: Stream, head: int) -> Utf8Stream:
     """
     zeros = _skip_zeros(stream, head)
     if encoding := name_marked_encoding(stream.head(head)):
-        stream = Stream(_Converted(stream, _decoding()).pull)
+        stream = open_pieces(_decode(stream))
     first = stream.head(head)
     if b"\r" in first and b"\n" not in first and b"\0" not in first:
-        stream = Stream(_Converted(stream, _line_feeds).pull)
+        stream = open_pieces(data.replace(b"\r", b"\n") for data in _read_pieces(stream))
     if any(mark in first for mark in SEPARATED_BY) and b"\0" not in first and is_text(first):
-        stream = Stream(_Converted(stream, _separated()).pull)
+        stream = open_pieces(map(_replace_separators, _cut_between_separators(stream)))
     return Utf8Stream(stream, SHOWN.get(encoding, ""), zeros)
 
 
@@ -59,48 +59,28 @@ def _skip_zeros(stream: Stream, size: int) -> int:
     return skipped
 
 
-def _decoding() -> Convert:
+def _read_pieces(stream: Stream) -> Iterator[bytes]:
+    return iter(partial(stream.read, CHUNK), b"")
+
+
+def _decode(stream: Stream) -> Iterator[bytes]:
     decoder = make_decoder()
-
-    def convert(data: bytes, last: bool) -> bytes:  # noqa: FBT001 - as codecs have it
-        text: str = decoder.decode(data, last)
-        return text.encode()
-
-    return convert
+    for data in _read_pieces(stream):
+        yield decoder.decode(data).encode()
+    yield decoder.decode(b"", final=True).encode()
 
 
-def _line_feeds(data: bytes, _last: bool) -> bytes:  # noqa: FBT001
-    return data.replace(b"\r", b"\n")
-
-
-def _separated() -> Convert:
-    """Line feeds in place of other separators, of which one may go on in the next piece."""
+def _cut_between_separators(stream: Stream) -> Iterator[bytes]:
+    """Yield pieces of which none ends within a line separator."""
     rest = b""
-
-    def convert(data: bytes, last: bool) -> bytes:  # noqa: FBT001
-        nonlocal rest
-        data = rest + data
-        found = None if last else BEGUN.search(data, max(0, len(data) - LONGEST_BEGUN))
+    for more in _read_pieces(stream):
+        data = rest + more
+        found = BEGUN.search(data, max(0, len(data) - LONGEST_BEGUN))
         cut = found.start() if found else len(data)
-        data, rest = data[:cut], data[cut:]
-        return SEPARATORS.sub(lambda found: b"" if found[0] == b"\x0c" else b"\n", data)
+        rest = data[cut:]
+        yield data[:cut]
+    yield rest
 
-    return convert
 
-
-class _Converted:
-    """What `convert` makes of a stream, in pieces of the wanted size."""
-
-    def __init__(self, source: Stream, convert: Convert) -> None:
-        self._source = source
-        self._convert = convert
-        self._ready = memoryview(b"")
-        self._ended = False
-
-    def pull(self, size: int) -> bytes:
-        while not self._ready and not self._ended:
-            data = self._source.read(CHUNK)
-            self._ended = not data
-            self._ready = memoryview(self._convert(data, self._ended))
-        part, self._ready = self._ready[:size], self._ready[size:]
-        return bytes(part)
+def _replace_separators(data: bytes) -> bytes:
+    return SEPARATORS.sub(lambda found: b"" if found[0] == b"\x0c" else b"\n", data)

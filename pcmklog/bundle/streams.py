@@ -3,7 +3,7 @@
 import errno
 import io
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from pcmklog.bundle.unread import STOPPED
@@ -114,6 +114,19 @@ class Stream(io.RawIOBase):
             part = b""
         self._ended = not part
         return part
+
+
+def open_pieces(pieces: Iterable[bytes]) -> Stream:
+    """Return a stream of pieces of any size, each of which is made only when it is needed."""
+    waiting, ready = filter(None, pieces), memoryview(b"")
+
+    def pull(size: int) -> bytes:
+        nonlocal ready
+        ready = ready or memoryview(next(waiting, b""))
+        part, ready = ready[:size], ready[size:]
+        return bytes(part)
+
+    return Stream(pull)
 
 
 class CountingFile(io.FileIO):

@@ -31,7 +31,7 @@ from pcmklog.bundle.containers.zips import is_zip, read_zip
 from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.documents import IS_ENCRYPTED, explain_unreadable_document, is_encrypted
 from pcmklog.bundle.encodings import convert_to_utf8
-from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
+from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link, open_bytes
 from pcmklog.bundle.files import JOURNAL, may_link_evidence
 from pcmklog.bundle.folder import read_folder
 from pcmklog.bundle.leftovers import is_os_metadata
@@ -265,9 +265,7 @@ class BundleReader:
         if stream.head(1):
             said = f"Only its first {format_size(MAX_MAIL_BYTES)} were read, the limit for mails."
             self.note("", place.label, said, limit=True)
-        yield from self._plain(
-            Stream(io.BytesIO(drop_encoded_html(text)).read), place, len(text), parse_sent_time(text) or mtime
-        )
+        yield from self._plain(open_bytes(drop_encoded_html(text)), place, len(text), parse_sent_time(text) or mtime)
         yield from self._all(extract_attachments(text), place._replace(prefix=f"{place.path}!"), layer)
 
     def _decoded(

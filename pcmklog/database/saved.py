@@ -19,6 +19,7 @@ from pathlib import Path
 import duckdb
 
 from pcmklog import __version__
+from pcmklog.bundle.streams import open_pieces
 from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write, fingerprints, layout, views
 from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
@@ -460,7 +461,7 @@ def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> Non
             source.path,
             source.bytes,
             source.mtime,
-            _Text(bundle, frames, chunks.get(source.id, []), source.role),  # type: ignore[arg-type]
+            open_pieces(_read_saved_text(bundle, frames, chunks.get(source.id, []), source.role)),  # type: ignore[arg-type]
             is_named=_may_have_been_named(source),
         )
         for source in sources
@@ -483,24 +484,14 @@ def restore_file_details(store: Store) -> None:
     store.execute("create or replace table note as select distinct * from note")
 
 
-class _Text:
-    """The text of a source as a stream."""
-
-    def __init__(self, bundle: Bundle, frames: FrameSource, chunks: Sequence[Row], role: str) -> None:
-        self._bundle = bundle
-        self._parts: Iterator[bytes] = (decompress_original(frames.read(chunk.place, chunk.size)) for chunk in chunks)
-        self._rest = b"\0" if role == "binary" else b""
-
-    def read(self, size: int = -1) -> bytes:
-        parts, count = [self._rest], len(self._rest)
-        while (size < 0 or count < size) and (part := next(self._parts, b"")):
-            parts.append(part)
-            count += len(part)
-            self._bundle.count(len(part))
-        data = b"".join(parts)
-        size = count if size < 0 else size
-        self._rest = data[size:]
-        return data[:size]
+def _read_saved_text(bundle: Bundle, frames: FrameSource, chunks: Sequence[Row], role: str) -> Iterator[bytes]:
+    """Yield the text of a source.  A binary file was not stored, and a NUL makes it count as binary again."""
+    if role == "binary":
+        yield b"\0"
+    for chunk in chunks:
+        text = decompress_original(frames.read(chunk.place, chunk.size))
+        bundle.count(len(text))
+        yield text
 
 
 def quote_path(path: Path) -> str:

@@ -16,7 +16,7 @@ from typing import IO, Any
 
 from pcmklog.bundle.entries import Entry, open_empty_stream
 from pcmklog.bundle.limits import UnpackBudget
-from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, Stream
+from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, open_pieces
 from pcmklog.model import UNREAD_FILE
 
 
@@ -128,25 +128,17 @@ def _entry(info: Any, kind: LibarchiveFormat, budget: UnpackBudget) -> Entry:
         return Entry(shown, "symlink" if info.issym else "hardlink", open_empty_stream, 0, mtime, info.linkpath or "/")
     if not info.isfile:
         return Entry(shown, "special", open_empty_stream, 0, mtime)
-    return Entry(shown, "file", lambda: Stream(_content(info, kind, budget)), info.size, mtime)
+    return Entry(shown, "file", lambda: open_pieces(_read_content(info, kind, budget)), info.size, mtime)
 
 
-def _content(info: Any, kind: LibarchiveFormat, budget: UnpackBudget) -> Callable[[int], bytes]:
-    blocks = info.get_blocks(CHUNK)
-    ready = memoryview(b"")
-
-    def pull(size: int) -> bytes:
-        nonlocal ready
-        if not ready:
-            try:
-                data = next(blocks, b"")
-            except load_libarchive().ArchiveError as error:
-                raise _broken(error, kind) from error
-            ready = memoryview(data[: budget.grant(len(data))])
-        part, ready = ready[:size], ready[size:]
-        return bytes(part)
-
-    return pull
+def _read_content(info: Any, kind: LibarchiveFormat, budget: UnpackBudget) -> Iterator[bytes]:
+    try:
+        for data in info.get_blocks(CHUNK):
+            yield data[: budget.grant(len(data))]
+            if budget.spent:
+                return
+    except load_libarchive().ArchiveError as error:
+        raise _broken(error, kind) from error
 
 
 def _broken(error: Any, kind: LibarchiveFormat) -> BrokenError:

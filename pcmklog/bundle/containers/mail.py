@@ -3,15 +3,14 @@
 So the lines of a log in the mail keep their numbers, and a log attached to it is read like any other file.
 """
 
-import io
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from pcmklog.bundle.entries import Entry
-from pcmklog.bundle.streams import Stream
+from pcmklog.bundle.entries import Entry, open_bytes
 from pcmklog.common.lazy_regex import compile_lazily
 
 if TYPE_CHECKING:  # few bundles are mails, and all would wait for it
@@ -93,7 +92,7 @@ def extract_attachments(mail: bytes) -> Iterator[Entry]:
             continue
         content = decode_body(body, encoding)
         if content and not content.isspace():
-            yield Entry(_name(part, number), "file", _opener(content), len(content), when)
+            yield Entry(_name(part, number), "file", partial(open_bytes, content), len(content), when)
 
 
 def _split_at(gaps: Iterable[re.Match[bytes]], size: int) -> Iterator[Span]:
@@ -125,10 +124,6 @@ def _parse_date(mail: memoryview) -> float | None:
             parse = import_module("email.utils").parsedate_to_datetime
             return float(parse(date[1].decode("ascii", "replace")).timestamp())
     return None
-
-
-def _opener(content: bytes) -> Callable[[], Stream]:
-    return lambda: Stream(io.BytesIO(content).read)
 
 
 def _name(part: Message, number: int) -> str:

@@ -10,7 +10,7 @@ from typing import IO
 from pcmklog.bundle.containers.zips import read_zip
 from pcmklog.bundle.entries import Entry, Report
 from pcmklog.bundle.limits import UnpackBudget
-from pcmklog.bundle.streams import CHUNK, LimitError, Stream
+from pcmklog.bundle.streams import CHUNK, LimitError, Stream, open_pieces
 from pcmklog.common.lazy_regex import compile_lazily
 
 ZIP = b"PK\x03\x04"
@@ -33,16 +33,7 @@ def is_office_document(head: bytes) -> bool:
 
 def extract_text_xml(file: IO[bytes], budget: UnpackBudget, report: Report) -> Stream:
     """Return the XML that holds the text of an office document; `report` is called for what cannot be read."""
-    pieces = _pieces(file, budget, report)
-    ready = b""
-
-    def pull(size: int) -> bytes:
-        nonlocal ready
-        ready = ready or next(filter(None, pieces), b"")
-        part, ready = ready[:size], ready[size:]
-        return part
-
-    return Stream(pull)
+    return open_pieces(_pieces(file, budget, report))
 
 
 def _check_expansion(entry: Entry) -> None:

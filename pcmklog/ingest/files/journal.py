@@ -13,6 +13,7 @@ from typing import IO, Protocol, cast
 
 from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.files import JOURNAL
+from pcmklog.bundle.streams import open_pieces
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.journal import export
 from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS
@@ -49,20 +50,11 @@ class JournalStream:
         self.failure = ""
         self.has_system_error = False
         self._label = label
-        self._lines = self._read(stream, file)
-        self._ready = b""
+        self._lines = open_pieces(self._read(stream, file))
 
     def read(self, size: int = -1) -> bytes:
         """Return up to `size` bytes, and fewer at the end only."""
-        parts = [self._ready]
-        length = len(self._ready)
-        while (size < 0 or length < size) and (more := next(self._lines, b"")):
-            parts.append(more)
-            length += len(more)
-        data = b"".join(parts)
-        cut = len(data) if size < 0 else size
-        self._ready = data[cut:]
-        return data[:cut]
+        return self._lines.read(size)
 
     def _read(self, stream: Readable, file: IO[bytes] | None) -> Iterator[bytes]:
         with _open_on_disk(stream, file, self._label) as journal, tempfile.TemporaryFile() as errors:
