@@ -171,11 +171,11 @@ class BundleReader:
         """Whether a limit of the bundle was reached."""
         return self._budget.spent or self._entries > self._limits.members
 
-    def reject(self, label: str, text: str, code: str = "") -> None:
-        """What cannot be read at all ends the run, unless there is more than that."""
-        if self._alone:
-            raise PcmklogError(f"{label} {text}")
-        self.note(code, label, f"It {text}")
+    def _reject(self, place: FileLocation, text: str, code: str = "") -> None:
+        """Note a file that cannot be read at all, or end the run if it is the only input."""
+        if place.given and self._alone:
+            raise PcmklogError(f"{place.label} {text}")
+        self.note(code, place.label, f"It {text}")
 
     def _open(
         self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
@@ -195,11 +195,11 @@ class BundleReader:
         other = detect_libarchive_format(head)
         packed = known or other or is_tar(head) or is_zip(head)
         if said := explain_unreadable_document(head):
-            self._without(place, said)
+            self._reject(place, said)
             if not place.given:
                 yield from self._plain(stream, place, size, mtime)
         elif not packed and is_encrypted(place.path, head):
-            self._without(place, IS_ENCRYPTED, UNREAD_FILE)
+            self._reject(place, IS_ENCRYPTED, UNREAD_FILE)
         elif office.is_office_document(head) and layer < self._limits.layers:
             yield from self._office(stream, place, mtime, layer + 1)
         elif packed and layer >= self._limits.layers:
@@ -304,7 +304,7 @@ class BundleReader:
         self, kind: LibarchiveFormat, stream: Stream, place: FileLocation, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         if said := explain_missing_libarchive(kind):
-            self._without(place, said, UNREAD_FILE)
+            self._reject(place, said, UNREAD_FILE)
             return
         with self._seekable(stream, place, on_disk=True) as file:
             entries = read_with_libarchive(file, kind, self._budget, partial(self._damaged, place.label))
@@ -316,13 +316,6 @@ class BundleReader:
                 with entry.open() as content:
                     yield from self._open(content, place._replace(path=path or place.path), None, mtime, layer)
                 self._ended(content, place.label)
-
-    def _without(self, place: FileLocation, said: str, code: str = "") -> None:
-        """What this machine cannot unpack."""
-        if place.given:
-            self.reject(place.label, said, code)
-        else:
-            self.note(code, place.label, f"It {said}")
 
     def _seekable(
         self, stream: Stream, place: FileLocation, *, on_disk: bool = False
@@ -353,16 +346,16 @@ class BundleReader:
     def _readable(self, stream: Stream, head: bytes, place: FileLocation, zeros: int) -> bool:
         """Whether a file that the user named can be a log."""
         if not head and zeros:
-            self.reject(place.label, "holds no file, only zeros.")
+            self._reject(place, "holds no file, only zeros.")
             return False
         if not head:
             # A compressed file of which nothing came has its note already.
             if not stream.failure:
-                self.reject(place.label, "is empty.")
+                self._reject(place, "is empty.")
             return False
         if not is_text(head) and not head.startswith(JOURNAL):
             part = " (of a split archive all parts have to be named)" if is_part_name(place.path) else ""
-            self.reject(place.label, f"is neither an archive nor text{part}.")
+            self._reject(place, f"is neither an archive nor text{part}.")
             return False
         return True
 
