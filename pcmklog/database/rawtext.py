@@ -34,10 +34,11 @@ class FrameSource(Protocol):
     def read(self, place: int, size: int) -> bytes: ...
 
     def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
-        """Says which frames, by place and size, will be read next."""
+        """Says which frames, by place and size, will be read next.  Only a saved database makes use of that."""
+        return
 
 
-class FrameSpool:
+class FrameSpool(FrameSource):
     """Collects zstd frames in memory, and in a temporary file once there are many."""
 
     def __init__(self) -> None:
@@ -77,11 +78,8 @@ class FrameSpool:
             self._file.seek(place)
             return self._file.read(size)
 
-    def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
-        """Nothing has to be done for it."""
 
-
-class FrameFile:
+class FrameFile(FrameSource):
     """Reads zstd frames from a file, which may be deleted meanwhile."""
 
     def __init__(self, path: Path) -> None:
@@ -91,11 +89,8 @@ class FrameFile:
     def read(self, place: int, size: int) -> bytes:
         return os.pread(self._descriptor, size, place)
 
-    def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
-        """Nothing has to be done for it."""
 
-
-class SavedFrames:
+class SavedFrames(FrameSource):
     """Reads zstd frames from the table `page` of a saved database."""
 
     def __init__(self, connection: duckdb.DuckDBPyConnection, database: str) -> None:

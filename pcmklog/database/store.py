@@ -512,29 +512,28 @@ class Store:
     def _texts(self) -> LineReader:
         return LineReader(self.chunks)
 
-    def _find_witnesses(self, ids: Sequence[int]) -> Mapping[int, list[Place]]:
-        return self._events.witnesses(ids) if ids else {}
+    def _find_places(self, proofs: Sequence[int | Line]) -> list[list[Place]]:
+        """Return the lines of each proof, the best first."""
+        events = [proof for proof in proofs if not isinstance(proof, Line)]
+        witnesses = self._events.witnesses(events) if events else {}
+        return [self._place_line(proof) if isinstance(proof, Line) else witnesses.get(proof, []) for proof in proofs]
+
+    def _place_line(self, line: Line) -> list[Place]:
+        file = self.find_source(line.source)
+        return [(file.id, file.path, file.node, line.line, file.first_line)] if file else []
 
     def places(self, events: Iterable[int | None]) -> dict[int, tuple[str, int]]:
         """Return the file and the line number of the best witness of each event."""
-        known = self._find_witnesses(ids := [event for event in events if event is not None])
-        return {one: (path, first + line - 1) for one in ids for _, path, _, line, first in known.get(one, [])[:1]}
+        ids = [event for event in events if event is not None]
+        found = zip(ids, self._find_places(ids), strict=True)
+        return {event: (path, first + line - 1) for event, places in found for _, path, _, line, first in places[:1]}
 
     def locate_lines(self, proofs: Sequence[int | Line]) -> list[Evidence | None]:
         """Return the best line of each proof without its text, which would have to be unpacked."""
-        witnesses = self._find_witnesses([proof for proof in proofs if not isinstance(proof, Line)])
-        found: list[Evidence | None] = []
-        for proof in proofs:
-            if isinstance(proof, Line):
-                file = self.find_source(proof.source)
-                found.append(Evidence(file.node, file.path, file.first_line + proof.line - 1, "") if file else None)
-            else:
-                lines = (
-                    Evidence(node, path, first + line - 1, "")
-                    for _, path, node, line, first in witnesses.get(proof, ())
-                )
-                found.append(next(lines, None))
-        return found
+        return [
+            next((Evidence(node, path, first + line - 1, "") for _, path, node, line, first in places), None)
+            for places in self._find_places(proofs)
+        ]
 
     def evidence(self, proof: int | Line, node: str | None = None) -> list[Evidence]:
         """Return the log lines behind an event id (all witnesses) or a line address."""
@@ -544,20 +543,14 @@ class Store:
         self, proofs: Sequence[int | Line], node: str | None = None, most: int | None = None
     ) -> list[list[Evidence]]:
         """Return the log lines of several proofs with one query; of each the best `most`.  Wrapped ones are whole."""
-        events = [proof for proof in proofs if not isinstance(proof, Line)]
-        witnesses = self._find_witnesses(events)
-        places: dict[int | Line, list[Place]] = {event: witnesses.get(event, [])[:most] for event in events}
-        if lines := [proof for proof in proofs if isinstance(proof, Line)]:
-            for line in lines:
-                file = self.find_source(line.source)
-                places[line] = [(file.id, file.path, file.node, line.line, file.first_line)] if file else []
+        chosen = [places[:most] for places in self._find_places(proofs)]
         # In the order of the text, so that each part of it is unpacked once.
-        wanted = sorted({(source, line) for found in places.values() for source, _, _, line, _ in found})
+        wanted = sorted({(source, line) for places in chosen for source, _, _, line, _ in places})
         texts = {place: self._read_whole_line(*place) for place in wanted}
         return [
             [
                 Evidence(owner or node, path, first + line - 1, texts[source, line])
-                for source, path, owner, line, first in places[proof]
+                for source, path, owner, line, first in places
             ]
-            for proof in proofs
+            for places in chosen
         ]
