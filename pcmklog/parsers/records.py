@@ -102,15 +102,6 @@ class FoundRecord(NamedTuple):
     text: bytes
 
 
-class Header(NamedTuple):
-    """The host, program, pid and syslog level number between the timestamp and the message."""
-
-    host: bytes
-    program: bytes
-    pid: bytes | None
-    level: int | None
-
-
 @lru_cache(4096)  # each transform asks about the same first lines of a file
 def _lacks_header(text: bytes) -> bool:
     return not any(form.HEADER.match(text) for form in formats())
@@ -225,7 +216,7 @@ class Finder:
         if time is None or not (time.month or self.today):
             return None
         if said := KERNEL.match(text, time.end):
-            return _line(time.text(self.today), Header(self.host, b"kernel", None, None), text[said.start() :])
+            return format_record(time.text(self.today), self.host, b"kernel", None, text[said.start() :])
         if not time.rough and (bare := WITHOUT_PROGRAM.match(text, time.end)):
             message = text[bare.end() :]
             message = message.rstrip().removesuffix(b"`") if b"`" in bare[0] else message
@@ -239,8 +230,10 @@ class Finder:
         host = found["host"] or self.host
         if host.isdigit() and found["relay"]:  # `node  01`, where somebody hid the name
             host = found["relay"] + host
-        header = Header(host, found["prog"], found["pid"] or found["pid2"], level)
-        return _line(time.text(self.today), header, message if message[:1] in (b" ", b"\t", b"") else b" " + message)
+        if message[:1] not in (b" ", b"\t", b""):
+            message = b" " + message
+        pid = found["pid"] or found["pid2"]
+        return format_priority(level) + format_record(time.text(self.today), host, found["prog"], pid, message)
 
     def _without_colon(self, text: bytes, time: Time) -> bytes | None:
         """The record of a program behind whose name no colon stands."""
@@ -254,15 +247,15 @@ class Finder:
         family = daemons.get_family(program.decode("utf-8", "replace"))
         if not family or (family == "system" and not number):
             return None
-        header = Header(found["host"] or self.host, program, number, None)
-        return _line(time.text(self.today), header, text[found.end() :])
+        return format_record(time.text(self.today), found["host"] or self.host, program, number, text[found.end() :])
 
     def _under(self, when: bytes, found: re.Match[bytes], rest: bytes) -> bytes:
         """A record without a time under the time in front of it."""
         part = found.groupdict()
         program = part.get("prog") or getattr(self._formats[0], "PROG", "").encode() or b"-"
-        header = Header(part.get("host") or self.host, program, part.get("pid"), LEVELS.get(part.get("sev") or b""))
-        return _line(when, header, b" " + rest[found.end() :].lstrip(b" \t"))
+        message = b" " + rest[found.end() :].lstrip(b" \t")
+        record = format_record(when, part.get("host") or self.host, program, part.get("pid"), message)
+        return format_priority(LEVELS.get(part.get("sev") or b"")) + record
 
     def undated(self, text: bytes) -> bytes | None:
         """The record without a time that begins the text."""
@@ -311,13 +304,13 @@ def _whole(found: re.Match[bytes]) -> bool:
     return not (parts.get("host") and KERNEL.match(found.string, found.end("ts")))
 
 
-def _line(when: bytes, header: Header, message: bytes) -> bytes:
-    """The record as a line of syslog."""
-    return b"%s%s %s %s%s:%s" % (
-        b"" if header.level is None else b"<%d>" % (DAEMON + header.level),
-        when,
-        header.host,
-        header.program,
-        b"[%s]" % header.pid if header.pid else b"",
-        message,
-    )
+def format_record(when: bytes, host: bytes, program: bytes, pid: bytes | None, message: bytes) -> bytes:
+    """Format a record as a line of syslog; `when` is empty if it has no timestamp."""
+    if not when:
+        return format_undated_record(host, program, pid or b"", message)
+    return b"%s %s %s%s:%s" % (when, host, program, b"[%s]" % pid if pid else b"", message)
+
+
+def format_priority(level: int | None) -> bytes:
+    """Format the number of a level as the priority in front of a syslog line; empty without a level."""
+    return b"" if level is None else b"<%d>" % (DAEMON + level)

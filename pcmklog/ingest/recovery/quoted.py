@@ -21,7 +21,7 @@ from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.lead import LEAD
-from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, format_undated_record
+from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, format_record
 from pcmklog.parsers.timestamps.days import get_day
 from pcmklog.parsers.timestamps.spellings import ANCHOR
 from pcmklog.parsers.timestamps.times import Time, parse_time
@@ -81,12 +81,10 @@ class QuotedMessage(NamedTuple):
     host: bytes = NOBODY
     time: Time | None = None
 
-    def format_record(self, today: tuple[int, int, int]) -> bytes:
+    def format_line(self, today: tuple[int, int, int]) -> bytes:
         """Format the message as a syslog line."""
-        if self.time is None:
-            return format_undated_record(self.host, self.program, self.pid, b" " + self.text)
-        number = b"[%s]" % self.pid if self.pid else b""
-        return b"%s %s %s%s: %s" % (self.time.text(today), self.host, self.program, number, self.text)
+        when = b"" if self.time is None else self.time.text(today)
+        return format_record(when, self.host, self.program, self.pid, b" " + self.text)
 
 
 class QuotedMessageFinder:
@@ -141,7 +139,7 @@ class QuotedMessageFinder:
         """
         today = get_day(when)
         found = (self.parse_message(line) or self._parse_only_message(line) for line in block.split(b"\n")[:-1])
-        return b"".join((one.format_record(today) if one else b"") + b"\n" for one in found)
+        return b"".join((one.format_line(today) if one else b"") + b"\n" for one in found)
 
     @lru_cache(10_000)  # noqa: B019 - lives as long as the analysis
     def parse_message(self, line: bytes) -> QuotedMessage | None:

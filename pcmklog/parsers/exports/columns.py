@@ -13,7 +13,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.exports.names import format_offset, read_zone, score_name
 from pcmklog.parsers.lead import join_lines
-from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder
+from pcmklog.parsers.records import LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder, format_priority, format_record
 from pcmklog.parsers.sampling import HINT, find_cluster_record
 from pcmklog.parsers.timestamps.days import choose_order
 from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
@@ -139,8 +139,7 @@ def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
     if not message:
         return b""
     time = _parse_row_time(row, columns)
-    host = _normalize_host(row.get(columns.host, b""))
-    finder.host = host or NOBODY
+    host = finder.host = _normalize_host(row.get(columns.host, b"")) or NOBODY
     if not PART_OF_TIME.search(message):
         header = finder.match_undated(message)
     elif (found := finder.find(message)) and (own := parse_column_time(found.text)):
@@ -151,7 +150,7 @@ def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
     when = b"" if time is None else time.text() if time.month else time.clock
     if header:
         pid = header["pid"] or header["pid2"] or b""
-        return _format_line(when, header["host"] or host, header["prog"], pid, message[header.end() :])
+        return format_record(when, header["host"] or host, header["prog"], pid, message[header.end() :])
     message = message.lstrip()
     name, pid = _parse_program(row.get(columns.program, b""))
     pid = row.get(columns.pid, b"").strip() or pid
@@ -159,8 +158,8 @@ def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
         name = name if name is not None else b"corosync" if SUBSYSTEM.match(message) else None
         if behind := PID_BEHIND.match(message):
             pid, message = pid or behind["pid"], message[behind.end() :]
-    priority = _format_priority(row.get(columns.level, b"")) if time and time.month else b""
-    return priority + _format_line(when, host, b"-" if name is None else name, pid, b" " + message)
+    priority = format_priority(_parse_level(row.get(columns.level, b""))) if time and time.month else b""
+    return priority + format_record(when, host, b"-" if name is None else name, pid, b" " + message)
 
 
 @lru_cache(CACHED_CELLS)
@@ -168,18 +167,6 @@ def _parse_program(cell: bytes) -> tuple[bytes | None, bytes]:
     """Return the name of a program, if the cell has one, and the number of its process."""
     program = PROGRAM.match(cell.strip().removesuffix(UNIT))
     return (program["prog"].rsplit(b"/", 1)[-1], program["pid"] or b"") if program else (None, b"")
-
-
-@lru_cache(CACHED_CELLS)
-def _format_priority(cell: bytes) -> bytes:
-    level = _parse_level(cell)
-    return b"" if level is None else b"<%d>" % (DAEMON + level)
-
-
-def _format_line(when: bytes, host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
-    if not when:
-        return b"1 - %s %s %s - -%s" % (host or NOBODY, program, pid or b"-", message)
-    return b"%s %s %s%s:%s" % (when, host or NOBODY, program, b"[%s]" % pid if pid else b"", message)
 
 
 def _add_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> bytes:
@@ -274,6 +261,7 @@ def _is_level(cell: bytes) -> bool:
     return _parse_level(cell) is not None
 
 
+@lru_cache(CACHED_CELLS)
 def _parse_level(cell: bytes) -> int | None:
     word = cell.strip().lower()
     if len(word) == 1 and word in b"01234567":
