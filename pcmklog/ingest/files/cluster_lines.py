@@ -1,7 +1,6 @@
 """Tell whether a text that is no log holds some lines of one: a letter, a ticket, the output of several commands."""
 
-import re
-from functools import cache, lru_cache
+from functools import lru_cache
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import find_line_bounds
@@ -12,6 +11,9 @@ from pcmklog.parsers.sampling import SUBSYSTEMS
 
 SYSTEM_FAMILIES = ("", "system")
 PID = compile_lazily(rb"\[(?<=\S\[)\d+\]")
+DAEMON_HEADER = compile_lazily(rb"(?<![A-Za-z-])(?:%s)\[\d+\]|\[(?:TOTEM|QUORUM|KNET|MAIN) *\]" % CLUSTER)
+# A cluster daemon with its process, in the header of a line: `node1 pacemaker-controld[85]: `.
+DAEMON_WITH_PID = compile_lazily(rb"(?m)^(?:[^\n]{0,100}[ \t])?(?:%s)\[\d+\]: " % CLUSTER)
 # What only the kernel, DLM or Proxmox VE say, whoever copied the line without its program.
 UNSIGNED = (
     "drbd.", "dlm.", "ha.", "pve.watchdog", "kernel.read_only", "kernel.filesystem_withdrawn", "kernel.nic_hung",
@@ -35,26 +37,11 @@ def has_cluster_line(reader: LineReader, text: bytes) -> bool:
             for name, kind in rows
         ):
             return True
-    return _compile_daemon_with_pid().search(block) is not None
+    return DAEMON_WITH_PID.search(block) is not None
 
 
 @lru_cache(2)  # several tests of a file ask for its head
 def has_daemon_header(text: bytes) -> bool:
     """Return whether a cluster daemon is named with its process id or a subsystem of Corosync, in any format."""
     may_have = any(mark in text for mark in SUBSYSTEMS) or PID.search(text)  # found in a hundredth of the time
-    return bool(may_have) and _compile_daemon_header().search(text) is not None
-
-
-@cache
-def _compile_daemon_header() -> re.Pattern[bytes]:
-    return re.compile(rb"(?<![A-Za-z-])(?:%s)\[\d+\]|\[(?:TOTEM|QUORUM|KNET|MAIN) *\]" % CLUSTER)
-
-
-@cache
-def _compile_daemon_with_pid() -> re.Pattern[bytes]:
-    """Return a cluster daemon with its process, in the header of a line: `node1 pacemaker-controld[85]: `."""
-    names = sorted(
-        (name for name in daemons.get_roles() if daemons.get_family(name) not in SYSTEM_FAMILIES), key=len, reverse=True
-    )
-    spoken = b"|".join(re.escape(name.encode()) for name in names)
-    return re.compile(rb"^(?:[^\n]{0,100}[ \t])?(?:" + spoken + rb")\[\d+\]: ", re.MULTILINE)
+    return bool(may_have) and DAEMON_HEADER.search(text) is not None

@@ -20,9 +20,8 @@ def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
     known = {row.source for row in count_events_by_host(store)}
     sources = [row for row in store.sources if row.role == "log" and row.host is None and row.id not in known]
     sources = [row for row in sources if row.format != blackbox.NAME]  # its lines name no host
-    heads = HeadParser(formats()) if sources else None
     for row in sources:
-        if heads is not None and (counted := _count_hosts(heads, store.raw_lines(row.id, 1, MAX_LINES))):
+        if counted := _count_hosts(HeadParser(formats()), store.raw_lines(row.id, 1, MAX_LINES)):
             found[row.id] = counted
     return found
 

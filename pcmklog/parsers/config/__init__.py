@@ -49,6 +49,8 @@ HINTS = {
          b".ppc64", b".s390", b".ia64"),
     ),
 }  # fmt: skip
+PATH_HINTS = [(word.encode(), name) for name, hints in HINTS.items() for word in hints.path]
+HEAD_HINTS = [(word, name) for name, hints in HINTS.items() for word in hints.head]
 
 
 @cache
@@ -56,24 +58,11 @@ def _list_modules() -> list[str]:
     return sorted(module.name for module in pkgutil.iter_modules(__path__) if not module.name.startswith("_"))
 
 
-class _HintFinder:
-    """Finds the keywords of all modules in one pass."""
-
-    def __init__(self, keywords: list[tuple[bytes, str]]) -> None:
-        self._automaton = automata.BytesFinder([word for word, _ in keywords])
-        self._modules = [module for _, module in keywords]
-
-    def find(self, text: bytes) -> set[str]:
-        """Return the modules of which a text has a keyword."""
-        return {self._modules[hit[0]] for hit in self._automaton.find_all(text)}
-
-
 @cache
-def _build_hint_finders() -> tuple[_HintFinder, _HintFinder]:
-    """Return the finders for paths and for first bytes."""
-    return (
-        _HintFinder([(word.encode(), name) for name, hints in HINTS.items() for word in hints.path]),
-        _HintFinder([(word, name) for name, hints in HINTS.items() for word in hints.head]),
+def _build_hint_finders() -> tuple[automata.BytesFinder, automata.BytesFinder]:
+    """Return the finders for paths and for first bytes, each of which finds the hints of all modules in one pass."""
+    return automata.BytesFinder([word for word, _ in PATH_HINTS]), automata.BytesFinder(
+        [word for word, _ in HEAD_HINTS]
     )
 
 
@@ -96,7 +85,8 @@ def load_parsers() -> tuple[ConfigParser, ...]:
 def find_parser(path: str, head: bytes) -> ConfigParser | None:
     """Return the parser for a file, given its `path` in the bundle and its first bytes, `head`."""
     in_path, in_head = _build_hint_finders()
-    hinted = in_path.find(path.lower().encode(errors="replace")) | in_head.find(head)
+    hinted = {PATH_HINTS[number][1] for number, _, _ in in_path.find_all(path.lower().encode(errors="replace"))}
+    hinted |= {HEAD_HINTS[number][1] for number, _, _ in in_head.find_all(head)}
     for name in _list_modules():
         for parser in _load_parsers(name) if name in hinted or name not in HINTS else ():
             if parser.wants(path, head):

@@ -36,10 +36,9 @@ FIXED_WIDTH_SHARE = 0.7  # of the broken lines; the others lost a blank at their
 
 
 class Tags(NamedTuple):
-    """The XML tags recovered from a paste, up to the document's end or cut; `lines` is how many lines they span."""
+    """The XML tags recovered from a paste, up to the document's end or cut."""
 
     xml: bytes
-    lines: int
     is_cut: bool
 
 
@@ -100,8 +99,8 @@ def take_tags(lines: Sequence[bytes], before: bytes, root: bytes) -> Tags:
             taken += [*[b""] * (number - len(taken)), tags]
             lines_without_tag = 0
         if ending:
-            return Tags(b"\n".join(taken), len(taken), ending == "cut")
-    return Tags(b"\n".join(taken), len(taken), is_cut=True)
+            return Tags(b"\n".join(taken), ending == "cut")
+    return Tags(b"\n".join(taken), is_cut=True)
 
 
 def _take_from_line(line: bytes, closing: bytes) -> tuple[bytes, str]:

@@ -270,7 +270,7 @@ def _read_document(text: bytes, document: _Document) -> CibText:
         from pcmklog.parsers.pasted.broken_tags import take_tags  # noqa: PLC0415 - a plain file does not need it
 
         before = text[text.rfind(b"\n", 0, start) + 1 : start]
-        xml, _, is_cut = take_tags((before + xml).split(b"\n"), before, root)
+        xml, is_cut = take_tags((before + xml).split(b"\n"), before, root)
     last = first + xml.count(b"\n")
     problem = f"The CIB is incomplete, because it is cut in line {last}. {SEND}" if is_cut else ""
     if root != b"cib":

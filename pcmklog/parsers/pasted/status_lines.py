@@ -32,7 +32,7 @@ def join_wrapped(lines: Sequence[str], recognises: Recognises) -> Iterator[str]:
     widths = [len(line) for line in lines]
     # Two neighbours of one width, of which the lower one begins nothing, were cut there, whatever else is in the text.
     alike = (
-        len(one) for one, other in pairwise(lines) if MIN_WIDTH <= len(one) == len(other) and not _opens_entry(other)
+        len(one) for one, other in pairwise(lines) if MIN_WIDTH <= len(one) == len(other) and not BEGINS.match(other)
     )
     width = max(alike, default=max(widths, default=0))
     cut = width >= MIN_WIDTH and (width == TERMINAL or widths.count(width) > 1)
@@ -74,12 +74,8 @@ def _find_table_rows(lines: Sequence[str], recognises: Recognises) -> set[int]:
     return rows
 
 
-def _opens_entry(line: str) -> bool:
-    return BEGINS.match(line) is not None
-
-
 def _is_continuation(line: str, recognises: Recognises) -> bool:
-    return not _opens_entry(line) and not recognises(line)
+    return not BEGINS.match(line) and not recognises(line)
 
 
 def _count_wrapped(lines: Sequence[str], recognises: Recognises) -> int:

@@ -9,8 +9,8 @@ One line says all, so they are found wherever a person quotes them, but not in t
 
 import re
 from collections.abc import Iterator, Mapping
-from functools import cache, cached_property
-from typing import Any, NamedTuple
+from functools import cache
+from typing import NamedTuple
 
 from pcmklog.common import automata, packaged
 from pcmklog.common.lazy_regex import compile_lazily
@@ -95,31 +95,19 @@ class Answer(NamedTuple):
     host: str
 
 
-class _Catalogue:
-    """All templates, and one automaton for the literals in them."""
-
-    def __init__(self) -> None:
-        data = packaged.table("pcmklog.parsers.status", "answers.toml")
-        self.templates = [
-            Template(text, entry.get("fact", {}), entry.get("tool", ""), tuple(entry.get("command", ())))
-            for entry in (*data["answer"], *data["harmless"])
-            for text in entry["texts"]
-        ]
-
-    @cached_property
-    def automaton(self) -> Any:
-        """Finds the literals; the type is that of a module without annotations."""
-        return automata.BytesFinder([one.literal.encode() for one in self.templates])
-
-    def hits(self, text: bytes) -> list[tuple[int, int]]:
-        """The templates whose literals are in a text, with the places where these begin."""
-        found = self.automaton.find_all(text)
-        return [(number, begin) for number, begin, _ in found]
+@cache
+def _load_templates() -> list[Template]:
+    data = packaged.table("pcmklog.parsers.status", "answers.toml")
+    return [
+        Template(text, entry.get("fact", {}), entry.get("tool", ""), tuple(entry.get("command", ())))
+        for entry in (*data["answer"], *data["harmless"])
+        for text in entry["texts"]
+    ]
 
 
 @cache
-def _catalogue() -> _Catalogue:
-    return _Catalogue()
+def _build_literal_finder() -> automata.BytesFinder:
+    return automata.BytesFinder(list_literals())
 
 
 @cache
@@ -146,14 +134,14 @@ def _literal(text: str) -> str:
 
 def list_literals() -> list[bytes]:
     """Return the literal text of each known error message of a command, for a quick search."""
-    return [one.literal.encode() for one in _catalogue().templates]
+    return [one.literal.encode() for one in _load_templates()]
 
 
 def has_command_error(text: bytes) -> bool:
     """Return whether a line of a text is a known error message of a cluster command."""
-    known = _catalogue().templates
+    known = _load_templates()
     here: dict[str, bool] = {}  # whether the name of a command is in the text
-    for number, begin in _catalogue().hits(text):
+    for number, begin, _ in _build_literal_finder().find_all(text):
         commands = known[number].command
         for word in commands:
             if word not in here:
@@ -175,8 +163,8 @@ def read(number: int, line: str, command: str = "") -> Iterator[Answer]:
     line = line[:LONGEST]
     told: set[tuple[str, str]] = set()  # the first text of the table that fits says most
     settled: set[str] = set()  # texts whose meaning the command has decided
-    for which in sorted({which for which, _ in _catalogue().hits(line.encode("utf-8", "replace"))}):
-        one = _catalogue().templates[which]
+    for which in sorted({which for which, _, _ in _build_literal_finder().find_all(line.encode("utf-8", "replace"))}):
+        one = _load_templates()[which]
         if not one.fact or (one.command and not any(word in command for word in one.command)):
             continue
         if one.text not in settled and (found := _read(one, line)) is not None:

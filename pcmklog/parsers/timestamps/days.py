@@ -45,13 +45,10 @@ def describe_ambiguity(times: Sequence[Time], when: float | None) -> str:
     """Return a note on which dates are ambiguous and how they were read; empty if none is."""
     dated = [time for time in times if time.numbers]
     chosen = choose_order(times, when)
-    for one in (DAY_FIRST, MONTH_FIRST, YEAR_FIRST):
-        if one != chosen and dated and all(_make_date(time, one, when) for time in dated):
-            doubted = next(
-                (time for time in dated if _make_date(time, one, when) != _make_date(time, chosen, when)), None
-            )
-            if doubted and doubted.numbers:
-                first, second, last = doubted.numbers
+    for order in _list_fitting_orders(dated, when):
+        for time in dated:
+            if time.numbers and _make_date(time, order, when) != _make_date(time, chosen, when):
+                first, second, last = time.numbers
                 shown = f"{first:02d}/{second:02d}" + (f"/{last:02d}" if last else "")
                 return f"Its dates, such as {shown}, can mean two days: they were read as {chosen}."
     return ""

@@ -1,5 +1,6 @@
 """The names of months in other languages, from `months.toml`."""
 
+from contextlib import suppress
 from functools import cache
 
 from pcmklog.common import packaged
@@ -22,18 +23,9 @@ def load_foreign_months(kind: str = "names") -> dict[bytes, bytes]:
     names: dict[bytes, bytes] = {}
     for language in languages.values():
         for name, english in zip(language.split(), NAMES, strict=True):
-            names |= dict.fromkeys(_encode_name(name), english)
+            for encoding in ENCODINGS:
+                with suppress(UnicodeEncodeError):
+                    names[name.encode(encoding)] = english
     for known in MONTHS:
         names.pop(known, None)
     return names
-
-
-def _encode_name(name: str) -> list[bytes]:
-    """Encode a name in every encoding that has its letters."""
-    found = []
-    for encoding in ENCODINGS:
-        try:
-            found.append(name.encode(encoding))
-        except UnicodeEncodeError:
-            continue
-    return found
