@@ -388,7 +388,7 @@ def record_clock_options(store: Store, given: Given) -> None:
     rows += [("zone", node, zone) for node, zone in given.zones.items()]
     rows += [("offset", node, repr(seconds)) for node, seconds in given.offsets.items()]
     store.execute("create table given (what varchar, node varchar, value varchar)")
-    store.insert("given", {name: [row[n] for row in rows] for n, name in enumerate(("what", "node", "value"))})
+    store.add_tuples("given", ("what", "node", "value"), rows)
 
 
 def read_clock_options(store: Store) -> Given:

@@ -237,7 +237,12 @@ class Store:
     def add(self, table: str, rows: Sequence[Row]) -> None:
         """Append named tuples whose fields are columns of the table."""
         if rows:
-            self.insert(table, dict(zip(rows[0]._fields, zip(*rows, strict=True), strict=True)))
+            self.add_tuples(table, rows[0]._fields, rows)
+
+    def add_tuples(self, table: str, names: Sequence[str], rows: Sequence[Sequence[object]]) -> None:
+        """Append rows that have a value for each of the named columns."""
+        if rows:
+            self.insert(table, dict(zip(names, zip(*rows, strict=True), strict=True)))
 
     def add_block(self, source: int, block: Block, first: Clock = None, last: Clock = None) -> None:
         """Store the raw text of a block, the events found in it, and its first and last stamp."""
@@ -259,9 +264,8 @@ class Store:
     def flush(self) -> None:
         """Insert the buffered rows."""
         self._spool.flush()
-        if self._chunks:
-            self.insert("chunk", dict(zip(CHUNK_COLUMNS, zip(*self._chunks, strict=True), strict=True)))
-            self._chunks = []
+        self.add_tuples("chunk", CHUNK_COLUMNS, self._chunks)
+        self._chunks = []
         for table, columns in (("raw_event", self._raw_events), ("setting", self._settings)):
             self.insert(table, columns)
             for values in columns.values():

@@ -399,16 +399,8 @@ class _Reader:
 
     def _store_settings(self, result: ConfigResult) -> None:
         self.store.add_settings(self.count, result.settings)
-        errors = result.errors
-        self.store.insert(
-            "config_error",
-            {
-                "source": [self.count] * len(errors),
-                "line": [e.line for e in errors],
-                "column": [e.column for e in errors],
-                "text": [e.text for e in errors],
-            },
-        )
+        errors = [(self.count, error.line, error.column, error.text) for error in result.errors]
+        self.store.add_tuples("config_error", ("source", "line", "column", "text"), errors)
 
     def _note_limit(self, path: str, size: int, what: str, code: str = "") -> None:
         self.notes.append(LimitNote(code, path, f"Only its first {format_size(size)} {what}."))

@@ -94,7 +94,7 @@ def assign_clusters(store: Store) -> None:
             _find_nearest_cluster(store, group[0], strong).append(group[0])
     names = _name_clusters(store, strong)
     rows = [(node, name) for name, group in zip(names, strong, strict=True) for node in group]
-    store.insert("node_cluster", {"node": [row[0] for row in rows], "cluster": [row[1] for row in rows]})
+    store.add_tuples("node_cluster", ("node", "cluster"), rows)
 
 
 def _find_sole_logged_members(store: Store) -> set[str]:

@@ -22,7 +22,6 @@ from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
 from pcmklog.ingest.time.rotation import (
-    Rotation,
     estimate_base_years,
     find_rotations,
     infer_years_from_neighbours,
@@ -202,8 +201,7 @@ def attribute_sources(store: Store) -> None:
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources_of_nodes, owners)})
     _attribute_bulk_files(store, names)
     _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(store))
-    found = find_rotations(sources)
-    store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
+    store.add("rotation", find_rotations(sources))
     store.execute(
         Query("update setting set node = source.node from source where source.id = setting.source", "setting")
     )

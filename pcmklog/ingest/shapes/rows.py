@@ -52,7 +52,5 @@ class ShapeWriter:
 
     def flush(self) -> None:
         """Insert the rows that were held back."""
-        if self._rows:
-            columns = zip(*self._rows, strict=True)
-            self._store.insert(self._table, dict(zip(("source", *SHAPE_COLUMNS), columns, strict=True)))
-            self._rows = []
+        self._store.add_tuples(self._table, ("source", *SHAPE_COLUMNS), self._rows)
+        self._rows = []

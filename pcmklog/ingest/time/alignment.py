@@ -25,7 +25,7 @@ from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.ingest.time.sync.causal_order import enforce_causal_order
-from pcmklog.ingest.time.sync.clock_models import EventOffset, LinearDrift, SteppedClock
+from pcmklog.ingest.time.sync.clock_models import EventOffset, LinearDrift, SteppedClock, compute_event_offsets
 from pcmklog.ingest.time.sync.sync_points import (
     CONFIRMING_POINTS_S,
     MAX_ANCHOR_DISTANCE_S,
@@ -40,7 +40,6 @@ from pcmklog.ingest.time.sync.sync_points import (
 )
 from pcmklog.ingest.time.sync.unsteady import (
     ClockModel,
-    compute_unsteady_offsets,
     count_unsteady_peers,
     is_only_jitter,
     model_unsteady_clocks,
@@ -71,7 +70,6 @@ class ClockOffset(NamedTuple):
     zone_s: float
     drift_ppm: float | None
     anchors: int
-    residual_ms: float | None
 
 
 class _Solution(NamedTuple):
@@ -108,14 +106,8 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
     zoned = {row.node for row in store.rows(ZONED)}
     solution = _solve(store, sync_points, caveats, pairs, zoned, given)
     if late := causal_bounds.find_violated_bounds(bounds, sync_points, solution.at, solution.wrong):
-        solution = _solve(
-            store,
-            {pair: sorted([*points, *late.get(pair, ())]) for pair, points in sync_points.items()},
-            caveats,
-            pairs,
-            zoned,
-            given,
-        )
+        with_bounds = {pair: sorted([*points, *late.get(pair, ())]) for pair, points in sync_points.items()}
+        solution = _solve(store, with_bounds, caveats, pairs, zoned, given)
     forget_skipped_times(store)
     clocks, reference, models = solution.clocks, solution.reference, solution.shapes
     if reference is not None:
@@ -169,19 +161,11 @@ def _solve(
         known = zoned if reference in zoned else set()
         clocks = [_apply_model(c, models[c.node], known) if c.node in models else c for c in clocks]
     clocks = [c._replace(offset_s=given[c.node], zone_s=0.0) if c.node in given else c for c in clocks]
-    shifts_by_node = compute_unsteady_offsets(store, models)
+    shifts_by_node = {node: compute_event_offsets(store, node, model) for node, model in models.items()}
     constant = {c.node: c.offset_s + c.zone_s for c in clocks}
     beside = _compute_residuals(sync_points, constant, shifts_by_node)
-    return _Solution(
-        clocks,
-        reference,
-        models,
-        used,
-        shifts_by_node,
-        constant,
-        beside,
-        _estimate_clock_errors(beside, reference),
-    )
+    errors = _estimate_clock_errors(beside, reference)
+    return _Solution(clocks, reference, models, used, shifts_by_node, constant, beside, errors)
 
 
 def _apply_model(clock: ClockOffset, model: ClockModel, zoned: set[str]) -> ClockOffset:
@@ -266,7 +250,7 @@ def _summarize_clock(
     offset = ahead - zone
     if is_reference or abs(offset) < (CLOCK_NOISE_S if sharp else WHOLE_NOISE_S) or not mine:
         offset = 0.0
-    return ClockOffset(node, round(offset, 3), zone, None, sum(map(len, mine.values())), None)
+    return ClockOffset(node, round(offset, 3), zone, None, sum(map(len, mine.values())))
 
 
 class Residual(NamedTuple):

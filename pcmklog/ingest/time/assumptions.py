@@ -4,7 +4,7 @@ from datetime import datetime
 
 from pcmklog.common.windows import DATE_TOLERANCE_S
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.ingest.time.years import YEARLESS
+from pcmklog.ingest.time.rotation import YEARLESS
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.store import Store, once
 

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise, repeat
+from operator import attrgetter
 from typing import NamedTuple
 
 import numpy as np
@@ -19,6 +20,7 @@ from pcmklog.ingest.files.blocks import count_lines, find_line_bounds
 from pcmklog.ingest.files.excerpts import may_be_unordered
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
+from pcmklog.ingest.time.rotation import YEARLESS
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes, measure_clock_spread, read_line_hosts
 from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.model import Line
@@ -35,7 +37,6 @@ MAX_DISORDER_S = 5.0  # seconds by which a line may stand behind later ones; sys
 CHUNKS_PER_SLICE = 6  # that begin in one slice of time: what is at hand at once
 FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its lines take as long
 MAX_TIMED_CHUNKS = 128  # whose times are kept; 24 bytes a line
-YEARLESS = 1000
 MONTHS_BEFORE_FULL_DATE = 5  # gives a timestamp without a year the year that puts it nearest to the date
 COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
 """Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
@@ -172,13 +173,13 @@ def find_first_and_last(
         if first and chunk.since > first.ts:
             break
         found = _find_matches(store, chunk, text, pattern, nodes)
-        first = min(filter(None, (first, *found[:1])), default=None, key=_get_time)
+        first = min(filter(None, (first, *found[:1])), default=None, key=attrgetter("ts"))
     last = first
     for chunk, text in read_texts(store.frames, sorted(chunks, key=lambda chunk: -chunk.until) if first else ()):
         if last and last is not first and chunk.until < last.ts:
             break
         found = _find_matches(store, chunk, text, pattern, nodes)
-        last = max(filter(None, (last, *found[-1:])), default=None, key=_get_time)
+        last = max(filter(None, (last, *found[-1:])), default=None, key=attrgetter("ts"))
     return (first, last) if first and last else None
 
 
@@ -219,10 +220,6 @@ def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] =
     of_them = {source for source, known in shared.items() if any(node in nodes for node in known.values())}
     found = (chunk for chunk in _get_spans(store) if chunk.until >= since and chunk.since <= until)
     return [chunk for chunk in found if not nodes or chunk.node in nodes or chunk.source in of_them]
-
-
-def _get_time(line: RawLine) -> float:
-    return line.ts
 
 
 def _find_matches(

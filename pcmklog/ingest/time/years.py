@@ -23,11 +23,10 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import DATE_TOLERANCE_S, DAY_S, MAX_UTC_OFFSET_S
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
-from pcmklog.ingest.time.rotation import read_date_in_name
+from pcmklog.ingest.time.rotation import YEARLESS, read_date_in_name
 from pcmklog.model import Note
 from pcmklog.store import Query, Row, Store
 
-YEARLESS = 1000
 MAX_COLLECTION_DELAY_S = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
 MAX_FAILURE_AGE_S = 31 * 86400.0  # a failure that is repeated later proves no year
 COPIED_AFTER_S = 330 * 86400.0  # a file that is so much newer than its lines was copied, so its time proves no year

@@ -105,7 +105,7 @@ SyncPoints = dict[tuple[str, str], list[SyncPoint]]
 
 def find_sync_points(store: Store, trips: SyncPoints) -> SyncPoints:
     """Return the sync points of each pair of nodes, in the order of the first node's timestamps."""
-    proved, messages = _read_proving_events(store), _read_shared_messages(store)
+    proved, messages = _pair_nodes(store.rows(PROVING_EVENTS)), _read_shared_messages(store)
     rejoins = _pair_nodes(store.rows(REJOINS))
     found: SyncPoints = {}
     for pair in sorted(proved.keys() | messages.keys() | trips.keys()):
@@ -181,10 +181,6 @@ def count_distinct_times(points: Iterable[SyncPoint]) -> int:
 def compute_typical_offset(points: list[SyncPoint]) -> float:
     """Return by how many seconds the first node's clock was typically ahead."""
     return median(point.ahead for point in points)
-
-
-def _read_proving_events(store: Store) -> SyncPoints:
-    return _pair_nodes(store.rows(PROVING_EVENTS))
 
 
 def _read_shared_messages(store: Store) -> SyncPoints:

@@ -1,6 +1,5 @@
 """Find the clocks that are not steady, and store what is known of them in the tables of `sql/clock.sql`."""
 
-from collections.abc import Sequence
 from itertools import pairwise
 
 from pcmklog.common.spans import split_runs
@@ -12,7 +11,6 @@ from pcmklog.ingest.time.sync.clock_models import (
     LinearDrift,
     PiecewiseDrift,
     SteppedClock,
-    compute_event_offsets,
     find_clock_steps,
     fit_linear_drift,
     fit_piecewise_drift,
@@ -159,11 +157,6 @@ def _estimate_noise(points: list[SyncPoint]) -> float:
     return max(MAX_STEADY_CHANGE_S, 2 * max(point.error for point in select_for_drift(points)))
 
 
-def compute_unsteady_offsets(store: Store, models: dict[str, ClockModel]) -> dict[str, list[EventOffset]]:
-    """Return how far ahead the clocks that are not steady were at each of their events."""
-    return {node: compute_event_offsets(store, node, model) for node, model in models.items()}
-
-
 def save_unsteady_clocks(
     store: Store,
     reference: str,
@@ -178,18 +171,13 @@ def save_unsteady_clocks(
         for node in models
         for point in select_for_drift(sync_points[node, reference])
     ]
-    _insert(store, "clock_anchor", ("node", "event", "peer_event", "ahead_s"), anchors)
+    store.add_tuples("clock_anchor", ("node", "event", "peer_event", "ahead_s"), anchors)
     rows = [(s.event, s.source, s.line, s.ahead - zones[node]) for node in models for s in offsets[node]]
-    _insert(store, "event_shift", ("event", "source", "line", "offset_s"), rows)
+    store.add_tuples("event_shift", ("event", "source", "line", "offset_s"), rows)
     jumps = [
         (node, s.event, s.last_event, s.logged, s.before, s.after)
         for node, model in models.items()
         if isinstance(model, SteppedClock)
         for s in model.steps
     ]
-    _insert(store, "clock_step", ("node", "event", "last_event", "logged", "before_s", "after_s"), jumps)
-
-
-def _insert(store: Store, table: str, names: Sequence[str], rows: Sequence[tuple[str | float, ...]]) -> None:
-    if rows:
-        store.insert(table, {name: list(column) for name, column in zip(names, zip(*rows, strict=True), strict=True)})
+    store.add_tuples("clock_step", ("node", "event", "last_event", "logged", "before_s", "after_s"), jumps)
