@@ -8,6 +8,7 @@ import pytest
 
 from pcmklog.ingest.scanner.scan import SourceSummary
 from tests.support.formats import scanner
+from tests.support.scanning import scan_log
 
 BEGIN_S = 1793610900
 
@@ -55,7 +56,9 @@ def list_boots(turns, spell, marker):
         marker.format(record["_BOOT_ID"]) * (record["_BOOT_ID"] != before["_BOOT_ID"]) + spell(record)
         for before, record in zip(records[:1] + records, records, strict=False)
     )
-    blocks = [block.columns for block in scanner().scan(io.BytesIO(text.encode()), SourceSummary()) if block.columns]
+    blocks = [
+        block.columns for block in scan_log(scanner(), io.BytesIO(text.encode()), SourceSummary()) if block.columns
+    ]
     events = (event for block in blocks for event in zip(block["kind"], block["host"], block["local"], strict=True))
     return [(host, local % 60) for kind, host, local in events if kind == "system.booted"]
 

@@ -17,6 +17,7 @@ from tests.support.formats import scanner
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly
+from tests.support.scanning import scan_log
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows
 
 BORDER = "\u2502"
@@ -317,7 +318,7 @@ def read(text):
     """Host, program and message of each line, and the host of the whole text."""
     summary = SourceSummary(written_at=WRITTEN)
     found = []
-    for block in scanner().scan(io.BytesIO(text.encode()), summary):
+    for block in scan_log(scanner(), io.BytesIO(text.encode()), summary):
         found += zip(*(block.columns.get(name, []) for name in ("host", "daemon", "text")), strict=True)
     return found, [*summary.hosts]
 

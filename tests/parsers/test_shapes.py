@@ -14,6 +14,7 @@ import pytest
 
 from pcmklog.ingest.scanner.scan import SourceSummary
 from tests.support.formats import scanner
+from tests.support.scanning import scan_log
 from tests.support.shapes import HEADER, LOG, WRITTEN, rows
 
 FORMS = {
@@ -145,7 +146,7 @@ def test_columns_are_found_by_what_is_in_them(export):
 def test_a_date_that_can_mean_two_days_is_said():
     text = "\n".join(line.replace("Nov 12", "11/12/2026") for line in LOG)
     summary = SourceSummary(written_at=WRITTEN)
-    assert list(scanner().scan(io.BytesIO(text.encode()), summary))
+    assert list(scan_log(scanner(), io.BytesIO(text.encode()), summary))
     assert "11/12, can mean two days" in summary.remarks[0]
 
 
@@ -189,7 +190,7 @@ CLOCKS = {
 def days(text):
     """The days of all events, without their years."""
     summary = SourceSummary(written_at=WRITTEN)
-    blocks = list(scanner().scan(io.BytesIO(text.encode()), summary))
+    blocks = list(scan_log(scanner(), io.BytesIO(text.encode()), summary))
     found = [local for block in blocks for local in block.columns["local"]]
     return {datetime.fromtimestamp(local, UTC).strftime("%b %d") for local in found}
 
@@ -234,7 +235,7 @@ def test_headers_of_other_programs_are_read(form):
 def test_a_host_in_latin_1_keeps_its_letters_and_a_program_may_log_under_its_path():
     text = "\n".join(LOG).replace("node2", "k\u00f6ln").replace("corosync[", "/usr/sbin/corosync[").encode("latin-1")
     summary = SourceSummary(written_at=WRITTEN)
-    daemons = {name for block in scanner().scan(io.BytesIO(text), summary) for name in block.columns["daemon"]}
+    daemons = {name for block in scan_log(scanner(), io.BytesIO(text), summary) for name in block.columns["daemon"]}
     assert (set(summary.hosts), daemons) == ({"k\u00f6ln"}, {"corosync", "pacemaker-controld"})
 
 
@@ -258,7 +259,7 @@ def test_a_name_before_the_time_and_a_level_behind_it_are_no_host():
     for form in ("corosync[1388]: Nov 12 21:34:51", "corosync[1388]: 2026-11-12T21:34:51", "qnet-1  | Nov 12 21:34:51"):
         text = line.format(form) * 2
         summary = SourceSummary(written_at=WRITTEN)
-        assert list(scanner().scan(io.BytesIO(text.encode()), summary))
+        assert list(scan_log(scanner(), io.BytesIO(text.encode()), summary))
         told = [(21 * 3600 + 34 * 60 + 51, "corosync", "QUORUM", "quorum.provider_failed")] * 2
         assert ([row[:4] for row in rows(text)], set(summary.hosts) - {"localhost"}) == (told, set())
 
@@ -271,7 +272,7 @@ def test_the_ring_buffer_of_a_german_kernel_is_read():
 def test_a_zone_is_no_host():
     text = "\n".join("Thu 2026-11-12 {} CET {}[{}]:{}".format(*HEADER.fullmatch(line).groups()) for line in LOG)
     summary = SourceSummary(written_at=WRITTEN)
-    assert list(scanner().scan(io.BytesIO(text.encode()), summary))
+    assert list(scan_log(scanner(), io.BytesIO(text.encode()), summary))
     assert set(summary.hosts) <= {"localhost"}
 
 

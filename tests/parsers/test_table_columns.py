@@ -8,6 +8,7 @@ import pytest
 
 from pcmklog.ingest.scanner.scan import SourceSummary
 from tests.support.formats import scanner
+from tests.support.scanning import scan_log
 from tests.support.shapes import HEADER, LOG, WRITTEN, rows
 
 DETAIL_LOG = [
@@ -61,7 +62,7 @@ def read_times(arrived, happened, day="2026-11-12", rename=str):
     cells = ([f"{day} 23:59:00", "node2", program, f"{day} {clock}", said] for clock, program, _, said in parts)
     text = write_table(names, [dict(zip(names, row, strict=True)) for row in cells])
     summary = SourceSummary(written_at=WRITTEN)
-    blocks = [block.columns for block in scanner().scan(io.BytesIO(text.encode()), summary)]
+    blocks = [block.columns for block in scan_log(scanner(), io.BytesIO(text.encode()), summary)]
     assert {host for block in blocks for host in block["host"]} == {"node2"}
     events = (pair for block in blocks for pair in zip(block["local"], block["zone"], strict=True))
     return {(int(local % 86400 // 3600), offset) for local, offset in events}

@@ -8,6 +8,7 @@ from typing import Any
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from tests.support.paths import ROOT
+from tests.support.scanning import scan_log
 
 SAMPLES = ROOT / "sample_logs" / "formats"
 EXPECTED = ".expected.tsv"
@@ -25,7 +26,7 @@ def reading(log: Path) -> str:
     summary = SourceSummary()
     rows = []
     with log.open("rb") as stream:
-        for block in scanner().scan(stream, summary):
+        for block in scan_log(scanner(), stream, summary):
             events = zip(*block.columns.values(), strict=True)
             rows += [_row(dict(zip(block.columns, values, strict=True))) for values in events]
     layout = summary.format

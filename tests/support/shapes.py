@@ -6,6 +6,7 @@ import re
 from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
+from tests.support.scanning import scan_log
 
 LOG = """\
 Nov 12 21:34:51 node2 corosync[1388]:   [KNET  ] link: host: 1 link: 0 is down
@@ -27,7 +28,7 @@ def rows(text: str) -> list[tuple]:
     lines = extract_records(data, io.BytesIO())
     summary = SourceSummary(written_at=WRITTEN)
     found = []
-    for block in scanner().scan(io.BytesIO(lines.text if lines else data), summary):
+    for block in scan_log(scanner(), io.BytesIO(lines.text if lines else data), summary):
         events = [dict(zip(block.columns, values, strict=True)) for values in zip(*block.columns.values(), strict=True)]
         found += [((e["local"] or 0) % 86400, e["daemon"], e["subsystem"], e["kind"], e["text"]) for e in events]
     return found
@@ -37,5 +38,5 @@ def hosts(text):
     data = text.encode()
     lines = extract_records(data, io.BytesIO())
     summary = SourceSummary(written_at=WRITTEN)
-    assert list(scanner().scan(io.BytesIO(lines.text if lines else data), summary))
+    assert list(scan_log(scanner(), io.BytesIO(lines.text if lines else data), summary))
     return set(summary.hosts)

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import threading
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from mmap import mmap
@@ -182,16 +182,6 @@ class Workers[Task, Result]:
             with suppress(OSError):
                 self._file = TaskFile(max_tasks)
                 self._backlog = max(TASKS_PER_WORKER, self._file.capacity - 1)
-
-    def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
-        """Yield the results in the order of the tasks; what no other process is free for is done here."""
-        results: deque[Result] = deque()
-        for task in tasks:
-            self.submit(task, results.append)
-            while results:
-                yield results.popleft()
-        self.wait()
-        yield from results
 
     def submit(self, task: Task, take: Callable[[Result], None]) -> None:
         """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`."""

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from hashlib import sha256
 from io import BytesIO
-from itertools import chain, groupby, islice
+from itertools import groupby, islice
 from typing import IO, TYPE_CHECKING, NamedTuple
 
 import numpy as np
@@ -37,7 +37,6 @@ from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
 from pcmklog.ingest.shapes.rows import BlockCounters
 from pcmklog.model import Block, Columns, FrameSecrets, ShapeRow
 from pcmklog.parsers import Layout, apply_layout, clean_block, config
-from pcmklog.parsers.chain import read_layout
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.sorting import LineClassification, classify_lines
@@ -173,15 +172,10 @@ class Scanner:
         )
         return known > 0 and known * 10 >= len(lines)
 
-    def scan(self, stream: IO[bytes], summary: SourceSummary, layout: Layout | None = None) -> Iterator[Block]:
-        """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
-        scan = _SourceScan(self, summary, layout)
-        return chain.from_iterable(map(scan.make_blocks, self.read_tasks(scan.list_tasks(stream))))
-
     def submit_log(
         self, stream: IO[bytes], summary: SourceSummary, layout: Layout, store: Callable[[Block], None]
     ) -> None:
-        """Read a log to its end, and call `store` with what `scan` would yield.
+        """Read a log to its end, and call `store` with each block; `summary` is brought up to that block.
 
         The last blocks may come during later calls, so that the workers have tasks while the next file is opened.
         """
@@ -191,7 +185,7 @@ class Scanner:
             for block in scan.make_blocks(result):
                 store(block)
 
-        for task in scan.list_tasks(stream):
+        for task in _merge_tasks(scan.make_tasks(stream)):
             self._submit(task, take)
 
     def scan_scheduler_input(self, stream: IO[bytes], summary: SourceSummary, limit: int) -> Iterator[Block]:
@@ -239,8 +233,11 @@ class Scanner:
 
     def _submit(self, task: _Task, take: Callable[[_TaskResult], None]) -> None:
         # The markers of a short text depend on the lines that its process has seen.
-        if len(task.raw) > PIECE_BYTES and (workers := self._ask_for_workers()):
-            workers.submit(task, take)
+        is_long = len(task.raw) > PIECE_BYTES
+        if is_long:
+            self._blocks_alone -= 1  # the workers are used once there were enough blocks to be worth their start
+        if is_long and self._workers is not None and self._blocks_alone < 0:
+            self._workers.submit(task, take)
         else:
             self.call_after(partial(take, self.read_task(task)))
 
@@ -265,19 +262,6 @@ class Scanner:
         if self._workers is not None:
             self._workers.close()
             self._workers = None
-
-    def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_TaskResult]:
-        """Read blocks in order."""
-        for task in tasks:
-            if workers := self._ask_for_workers():
-                yield from workers.map(chain([task], tasks))
-                return
-            yield self.read_task(task)
-
-    def _ask_for_workers(self) -> Workers[_Task, _TaskResult] | None:
-        """Count a block, and return the workers once there were enough to be worth their start."""
-        self._blocks_alone -= 1
-        return self._workers if self._blocks_alone < 0 else None
 
     def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
@@ -353,7 +337,7 @@ class Scanner:
 class _SourceScan:
     """The state of one source while it is read: what runs on from block to block."""
 
-    def __init__(self, scanner: Scanner, summary: SourceSummary, layout: Layout | None) -> None:
+    def __init__(self, scanner: Scanner, summary: SourceSummary, layout: Layout) -> None:
         self.layout = layout
         self.scanner = scanner
         self.summary = summary
@@ -362,10 +346,6 @@ class _SourceScan:
         self.last_time: tuple[int, float, int | None] | None = None
         self.digest = sha256()
         summary.digest = self.digest.hexdigest()
-
-    def list_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
-        """Yield the tasks of the source, whose results `make_blocks` needs in the same order."""
-        return _merge_tasks(self._make_tasks(stream))
 
     def make_blocks(self, result: _TaskResult) -> Iterator[Block]:
         """Yield the blocks of the next result, and bring the summary up to each."""
@@ -394,21 +374,17 @@ class _SourceScan:
             summary.lines += part.lines
         summary.digest = self.digest.hexdigest()
 
-    def _make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+    def make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+        """Yield the tasks of the source, whose results `make_blocks` needs in the same order."""
         begun, size = False, 0
         summary = self.summary
         if summary.quoted:
             for raw in read_blocks(stream, summary):
                 yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.written_at), begun=True)
             return
-        rest = read_blocks(stream, summary)
-        layout, first = (
-            read_layout(rest, strip_terminal_codes, summary.written_at) if self.layout is None else (self.layout, [])
-        )
+        layout, context = self.layout, Context(summary.written_at, limits=summary.limits)
         summary.layout, summary.remarks = next(iter(layout.names), ""), layout.notes
-        for raw, text in apply_layout(
-            layout, chain(first, rest), strip_terminal_codes, Context(summary.written_at, limits=summary.limits)
-        ):
+        for raw, text in apply_layout(layout, read_blocks(stream, summary), strip_terminal_codes, context):
             size += len(text)
             if "chopped" in layout.names:
                 text = self.scanner.completer.complete_cut_lines(text)  # noqa: PLW2901

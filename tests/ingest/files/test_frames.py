@@ -9,6 +9,7 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.scanner.frames import FRAME_BYTES
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
+from tests.support.scanning import scan_log
 
 SAID = "{:%b %d %H:%M:%S} node1 pacemaker-based[51]:  {}\n"
 BEGUN = datetime(2000, 12, 30, 10, 15, 1, tzinfo=UTC)
@@ -17,10 +18,10 @@ BEGUN = datetime(2000, 12, 30, 10, 15, 1, tzinfo=UTC)
 def cut(lines):
     """The text of each frame with its signs, and the last stamp that was known with it."""
     scanner, summary = Scanner(Catalog.load()), SourceSummary()
-    return [
-        (zstandard.decompress(block.z).decode(), block.signs, summary.last)
-        for block in scanner.scan(io.BytesIO("".join(lines).encode()), summary)
-    ]
+    stream = io.BytesIO("".join(lines).encode())
+    return scan_log(
+        scanner, stream, summary, lambda block: (zstandard.decompress(block.z).decode(), block.signs, summary.last)
+    )
 
 
 def test_a_line_is_had_by_unpacking_little_and_each_frame_knows_its_last_stamp():

@@ -11,6 +11,7 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import MIN_TUNING_BYTES, Matcher
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
+from tests.support.scanning import scan_log
 
 
 @pytest.fixture(scope="module")
@@ -22,7 +23,7 @@ def scan(scanner, data):
     summary = SourceSummary()
     rows = [
         dict(zip(block.columns, values, strict=True))
-        for block in scanner.scan(io.BytesIO(data), summary)
+        for block in scan_log(scanner, io.BytesIO(data), summary)
         for values in zip(*block.columns.values(), strict=True)
     ]
     return rows, summary

@@ -11,6 +11,7 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.workers import SLOT_BYTES, Workers
 from pcmklog.ingest.scanner import scan
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
+from tests.support.scanning import scan_log
 
 pytestmark = pytest.mark.slow
 
@@ -23,6 +24,14 @@ def slow_double(number):
 def who(_):
     time.sleep(0.01)
     return os.getpid()
+
+
+def run_all(workers, tasks):
+    results = []
+    for task in tasks:
+        workers.submit(task, results.append)
+    workers.wait()
+    return results
 
 
 @pytest.fixture
@@ -39,47 +48,47 @@ def workers():
 
 
 def test_results_come_in_the_order_of_the_tasks(workers):
-    assert list(workers(slow_double).map(range(50))) == [2 * number for number in range(50)]
+    assert run_all(workers(slow_double), range(50)) == [2 * number for number in range(50)]
 
 
 def test_several_processes_work(workers):
-    assert len(set(workers(who).map(range(30)))) == 3
+    assert len(set(run_all(workers(who), range(30)))) == 3
 
 
 def test_few_tasks_are_shared_too_and_a_single_one_is_not_handed_over(workers):
     made = workers(who, 2)
-    assert [*made.map([0])] == [os.getpid()]
-    assert len({*made.map(range(2))}) == 2
+    assert run_all(made, [0]) == [os.getpid()]
+    assert len({*run_all(made, range(2))}) == 2
 
 
 def test_workers_can_be_used_again(workers):
     made = workers(slow_double)
-    assert list(made.map([1, 2])) + list(made.map([3])) == [2, 4, 6]
+    assert run_all(made, [1, 2]) + run_all(made, [3]) == [2, 4, 6]
 
 
 @pytest.mark.parametrize("wrong", range(6))
 def test_what_goes_wrong_in_any_process_is_raised(workers, wrong):
     with pytest.raises(ZeroDivisionError):
-        list(workers(lambda number: 1 / (number - wrong)).map(range(6)))
+        run_all(workers(lambda number: 1 / (number - wrong)), range(6))
 
 
 def test_the_work_of_a_killed_process_is_done_by_the_others(workers):
     made = workers(who)
-    for process in set(made.map(range(30))) - {os.getpid()}:
+    for process in set(run_all(made, range(30))) - {os.getpid()}:
         os.kill(process, signal.SIGKILL)
-    assert set(made.map(range(6))) == {os.getpid()}
+    assert set(run_all(made, range(6))) == {os.getpid()}
 
 
 @pytest.mark.parametrize("size", [0, 100, SLOT_BYTES - 100, SLOT_BYTES, 3 * SLOT_BYTES])
 def test_large_tasks_and_large_results_come_whole(workers, size):
-    assert list(workers(bytes, 2).map([size] * 6)) == [bytes(size)] * 6
-    assert list(workers(len, 2).map([bytes(size)] * 6)) == [size] * 6
+    assert run_all(workers(bytes, 2), [size] * 6) == [bytes(size)] * 6
+    assert run_all(workers(len, 2), [bytes(size)] * 6) == [size] * 6
 
 
 def columns(jobs, data):
     scanner, summary = Scanner(Catalog.load(), jobs=jobs), SourceSummary()
     try:
-        return [(b.first_line, b.lines, b.z, b.columns) for b in scanner.scan(io.BytesIO(data), summary)], summary
+        return [(b.first_line, b.lines, b.z, b.columns) for b in scan_log(scanner, io.BytesIO(data), summary)], summary
     finally:
         scanner.close()
 
