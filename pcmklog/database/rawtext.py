@@ -33,7 +33,7 @@ class FrameSource(Protocol):
 
     def read(self, place: int, size: int) -> bytes: ...
 
-    def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
+    def expect(self, wanted: Sequence[tuple[int, int]]) -> None:  # noqa: ARG002 - see `SavedFrames`
         """Says which frames, by place and size, will be read next.  Only a saved database makes use of that."""
         return
 
