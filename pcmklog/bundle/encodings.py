@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple
 
+from pcmklog.bundle.files import is_text
 from pcmklog.bundle.streams import CHUNK, Stream, open_pieces
-from pcmklog.bundle.text import is_text
 from pcmklog.common.decoding import make_decoder, name_marked_encoding
 from pcmklog.common.lazy_regex import compile_lazily
 

@@ -1,4 +1,6 @@
-"""What files of a bundle are that are neither logs nor configuration, by their names and first bytes."""
+"""Tell by its name and first bytes whether a file is text, and what it is if it is neither a log nor configuration."""
+
+import re
 
 from pcmklog.common.lazy_regex import compile_lazily
 
@@ -43,6 +45,32 @@ MAGIC = (
 )
 ELF = b"\x7fELF"
 CORE = (b"\4\0", b"\0\4")  # e_type, in either order of bytes
+
+SEND_TEXT = "send the log file itself, or paste the lines into a text file"
+UNREADABLE_DOCUMENTS = (
+    ((b"%PDF-",), "a PDF document", SEND_TEXT),
+    (
+        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1",),
+        "an Office document or an Outlook message",
+        "save it as plain text or CSV",
+    ),
+    (
+        (b"\x89PNG\r\n", b"\xff\xd8\xff", b"GIF87a", b"GIF89a", b"II*\0", b"MM\0*"),
+        "a picture",
+        "send the log file itself, or copy the text from the terminal",
+    ),
+)
+ENCRYPTED = compile_lazily(
+    r"(?:\.(?:tar|t?[gxb]z2?|zst|zip|7z|log)|messages|syslog)(?:[.-]\d+)?\.(?:aes|age|asc|enc|gpg|pgp)$"
+)
+"""The name of an archive or log that was encrypted as a whole.  Its content looks the same as that of any key."""
+IS_ENCRYPTED = "is encrypted: decrypt it, and analyse the result."
+ARMOURED = (b"-----BEGIN PGP MESSAGE-----", b"-----BEGIN AGE ENCRYPTED FILE-----", b"age-encryption.org/")
+
+# Not counted: those that text has (tab to carriage return), backspace, the escape of terminals' colours.
+CONTROL = compile_lazily("[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f\ufffd]")
+PLAIN = b"\t\n\r" + bytes(range(32, 127))
+MAX_CONTROL_SHARE = 0.15
 
 
 def is_archived_cib(path: str, head: bytes) -> bool:
@@ -92,3 +120,45 @@ def describe_file_type(path: str, head: bytes) -> str:
         return "core dump" if head[16:18] in CORE else "program"
     by_content = next((name for magic, name in MAGIC if head.startswith(magic)), "")
     return by_content or next((name for pattern, name in NAMES if pattern.search(path)), "")
+
+
+def is_encrypted(path: str, head: bytes) -> bool:
+    """Return whether a file is an encrypted archive or log, and not its signature or a decrypted copy."""
+    return ENCRYPTED.search(path) is not None and (head.startswith(ARMOURED) or not is_text(head))
+
+
+def explain_unreadable_document(head: bytes) -> str:
+    r"""Return the end of a sentence on what to send instead of a document or image; "" for other files.
+
+    >>> explain_unreadable_document(b"%PDF-1.7\n")
+    'is a PDF document, which cannot be read: send the log file itself, or paste the lines into a text file.'
+    """
+    known = next(((name, cure) for starts, name, cure in UNREADABLE_DOCUMENTS if head.startswith(starts)), None)
+    if head[8:12] == b"WEBP" or head[4:12] in (b"ftypheic", b"ftypmif1", b"ftypavif"):
+        known = UNREADABLE_DOCUMENTS[-1][1:]
+    return f"is {known[0]}, which cannot be read: {known[1]}." if known else ""
+
+
+def is_text(head: bytes) -> bool:
+    r"""Return whether the first bytes look like text.
+
+    Logs hold some bytes of other encodings, and after a crash long runs of NUL, which do not count.
+
+    >>> is_text(b"\0" * 4096 + "M\u00e4r 01 crmd".encode("latin-1")), is_text(b"\x7fELF\2\1\1\0\0\0\0\0\0\3\0>\0")
+    (True, False)
+    """
+    if not head.translate(None, PLAIN):
+        return True
+    text = re.sub(rb"\0\0\0\0+", b"", head).decode("utf-8", "replace")
+    return len(CONTROL.findall(text)) <= MAX_CONTROL_SHARE * len(text)
+
+
+def is_text_file(head: bytes) -> bool:
+    r"""Return whether the first bytes are text with few NULs, apart from runs that are fewer than its lines.
+
+    >>> is_text_file(b"up\n" + bytes(4096) + b"up\n"), is_text_file(b"pts/0" + bytes(4096) + b"pts/1")
+    (True, False)
+    """
+    rest, runs = re.subn(rb"\0{4,}", b"", head) if b"\0" in head else (head, 0)
+    judged = rest if runs and runs < rest.count(b"\n") and b"\0" not in rest else head
+    return judged.count(b"\0") * 20 <= len(judged) and is_text(judged)

@@ -12,6 +12,14 @@ LONGEST = 1000
 # Control characters, marks that turn the direction of writing, line separators, and bytes that are no UTF-8.
 UNSAFE = compile_lazily("[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
+ADDED = compile_lazily(
+    r"[/\\](?:__MACOSX(?:[/\\].*)?|\._[^/\\]*|\.DS_Store|\.(?:Spotlight-V100|Trashes|fseventsd)(?:[/\\].*)?"
+    r"|Thumbs\.db|ehthumbs\.db|desktop\.ini|\$RECYCLE\.BIN(?:[/\\].*)?|System Volume Information(?:[/\\].*)?)$",
+    re.IGNORECASE,
+)
+# systemd names units with such escapes: `dev-disk-by\x2duuid.swap`.
+ESCAPED = compile_lazily(r"\\x[0-9a-f]{2}")
+
 
 def escape_unprintable(text: str) -> str:
     r"""Escape the control characters and undecodable bytes in a text.
@@ -100,3 +108,22 @@ def make_unique(path: str, taken: dict[str, int]) -> str:
     taken[path] = max(number, 1)
     taken.setdefault(found, 1)
     return found
+
+
+def is_os_metadata(name: str) -> bool:
+    """Return whether a file is metadata that macOS or Windows added to an archive.
+
+    >>> is_os_metadata("case/._corosync.conf"), is_os_metadata("__MACOSX/a/b"), is_os_metadata("case/corosync.conf")
+    (True, True, False)
+    """
+    return ADDED.search(f"/{name}") is not None
+
+
+def has_backslashes(names: Iterable[str]) -> bool:
+    r"""Return whether an archive separates folders by backslashes, as .NET and old packers do.
+
+    >>> has_backslashes(["node1\\messages", "readme.txt"]), has_backslashes(["a/b\\x2dc"])
+    (True, False)
+    """
+    plain = [ESCAPED.sub("", name) for name in names]
+    return any("\\" in name for name in plain) and not any("/" in name for name in plain)

@@ -15,8 +15,8 @@ from pcmklog.bundle import decode
 from pcmklog.bundle.containers.foreign import detect_libarchive_format
 from pcmklog.bundle.containers.tars import is_tar
 from pcmklog.bundle.containers.zips import is_zip
+from pcmklog.bundle.files import is_text
 from pcmklog.bundle.streams import ReadError, Stream
-from pcmklog.bundle.text import is_text
 from pcmklog.common.lazy_regex import compile_lazily
 
 PART = compile_lazily(

@@ -4,10 +4,13 @@ import errno
 import io
 import os
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from pathlib import Path
+from typing import IO
 
 from pcmklog.bundle.unread import STOPPED
-from pcmklog.model import READ_ERROR, UNREAD_FILE
+from pcmklog.common.write_errors import describe_temporary_error
+from pcmklog.model import READ_ERROR, UNREAD_FILE, PcmklogError
 
 CHUNK = 1 << 18
 LOCKED = "It is encrypted: unpack it with `{}` and its password, and name the folder with the result."
@@ -175,3 +178,19 @@ class CountingFile(io.FileIO):
     def stream(self) -> Stream:
         """The file as a stream; an error of the disk ends it."""
         return Stream(self.read, self)
+
+
+def copy_aside(read: Callable[[int], bytes], create: Callable[[], IO[bytes]], limit: int, label: str) -> IO[bytes]:
+    """Return a new temporary file with up to `limit` bytes; raise PcmklogError if it cannot be written."""
+    copy = None
+    try:
+        copy = create()
+        while copy.tell() < limit and (part := read(CHUNK)):
+            copy.write(part)
+        copy.flush()
+    except OSError as error:
+        with suppress(OSError):  # closing writes the buffer again
+            if copy:
+                copy.close()
+        raise PcmklogError(f"{label} cannot be unpacked: {describe_temporary_error(error)}.") from error
+    return copy

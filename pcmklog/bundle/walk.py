@@ -28,19 +28,23 @@ from pcmklog.bundle.containers.mail import (
 from pcmklog.bundle.containers.sections import has_sections, split_sections
 from pcmklog.bundle.containers.tars import is_tar, read_tar
 from pcmklog.bundle.containers.zips import is_zip, read_zip
-from pcmklog.bundle.copies import copy_aside
-from pcmklog.bundle.documents import IS_ENCRYPTED, explain_unreadable_document, is_encrypted
+from pcmklog.bundle.decode import RepetitionGuard
 from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link, open_bytes
-from pcmklog.bundle.files import JOURNAL, may_link_evidence
+from pcmklog.bundle.files import (
+    IS_ENCRYPTED,
+    JOURNAL,
+    explain_unreadable_document,
+    is_encrypted,
+    is_text,
+    may_link_evidence,
+)
 from pcmklog.bundle.folder import read_folder
-from pcmklog.bundle.leftovers import is_os_metadata
 from pcmklog.bundle.limits import LimitNote, Limits, UnpackBudget, format_size
 from pcmklog.bundle.machine import read_machine_files
+from pcmklog.bundle.names import is_os_metadata
 from pcmklog.bundle.parts import is_part_name
-from pcmklog.bundle.repetition import RepetitionGuard
-from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadError, Stream
-from pcmklog.bundle.text import is_text
+from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadError, Stream, copy_aside
 from pcmklog.bundle.unread import CANNOT_OPEN, select_unread_logs
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import READ_ERROR, UNREAD_FILE, UNUSED_FILE, Bundle, Member, Note, PcmklogError

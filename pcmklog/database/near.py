@@ -1,15 +1,19 @@
-"""Rows looked up by node and time, for what a rule would otherwise ask the database once for each of its findings."""
+"""Look up rows and event times by node and time, so that a rule need not ask the database for each finding."""
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from math import inf, nextafter
+
+import numpy as np
 
 from pcmklog.common.times import unknown_first
 from pcmklog.database.once import once
 from pcmklog.database.requirements import Query
 from pcmklog.database.rows import make_row
 from pcmklog.database.store import Row, Store
+
+TIMES = "select node, role, list(coalesce(ts, 'infinity')) as times from event where node is not null group by all"
 
 
 class TimeIndex:
@@ -79,3 +83,32 @@ def index_by_time(query: str | Query) -> Callable[[Store], TimeIndex]:
 
 def _order(row: Row) -> tuple[float, int]:
     return unknown_first(row.ts), row.id
+
+
+class EventTimes:
+    """The sorted event times of a node by daemon role; `roles=None` stands for all roles."""
+
+    def __init__(self) -> None:
+        self.roles: dict[str, np.ndarray] = {}  # of lines without a time the role alone
+
+    def first(self, roles: Collection[str] | None = None, after: float = -inf) -> float | None:
+        """The earliest one after a time."""
+        later = (times[times.searchsorted(after, "right") :] for times in self._of(roles))
+        return min((float(times[0]) for times in later if len(times)), default=None)
+
+    def last(self, roles: Collection[str] | None = None, before: float = inf) -> float | None:
+        """The latest one before a time."""
+        earlier = (times[: times.searchsorted(before)] for times in self._of(roles))
+        return max((float(times[-1]) for times in earlier if len(times)), default=None)
+
+    def _of(self, roles: Collection[str] | None) -> list[np.ndarray]:
+        return [times for role, times in self.roles.items() if roles is None or role in roles]
+
+
+@once
+def load_event_times(store: Store) -> defaultdict[str, EventTimes]:
+    """Return the event times of each node; the clocks must already be aligned."""
+    found: defaultdict[str, EventTimes] = defaultdict(EventTimes)
+    for node, role, times in zip(*store.arrays(TIMES), strict=True):
+        found[node].roles[role] = np.sort(times[times < inf])
+    return found

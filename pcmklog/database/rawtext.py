@@ -7,14 +7,17 @@ checkpoint (a GB of frames took 26 CPU-seconds and 2.8 GB of memory, as pages at
 import os
 import tempfile
 import weakref
-from collections.abc import Iterator, Sequence
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from threading import Lock, local
 from typing import Any, Protocol
 
 import duckdb
+import numpy as np
 import zstandard
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.write_errors import describe_temporary_error
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup import nul_bytes
@@ -26,6 +29,8 @@ IN_MEMORY = 1 << 24
 PENDING_BYTES = 1 << 16
 FRAMES_PER_QUERY = 32
 LARGEST_FRAME = 1 << 26  # a block of lines is some MB; whoever made the file, a frame may not unpack without end
+
+MAX_KEPT_BYTES = 24 << 20  # of raw text at hand while reports are written
 
 
 class FrameSource(Protocol):
@@ -155,3 +160,51 @@ def decompress_original(frame: bytes) -> bytes:
     if not 0 <= zstandard.frame_content_size(frame) <= LARGEST_FRAME:
         raise zstandard.ZstdError("frame of an unlikely size")
     return _thread.decompressor.decompress(frame)
+
+
+class LineReader:
+    """Reads lines of the raw text by source and number, caching the chunks that were last decompressed."""
+
+    def __init__(self, chunks: Iterable[Any]) -> None:
+        self._read: dict[int, tuple[bytes, np.ndarray]] = {}
+        self._kept_bytes = 0
+        self._index: dict[int, tuple[list[Any], list[int]]] = {}  # the chunks of each source, and their first lines
+        self.add_chunks(chunks)
+
+    def has_source(self, source: int) -> bool:
+        """Return whether the chunks of a source were added."""
+        return source in self._index
+
+    def add_chunks(self, chunks: Iterable[Any]) -> None:
+        """Add all chunks of further sources."""
+        for chunk in sorted(chunks, key=lambda chunk: chunk.first_line):
+            own, begins = self._index.setdefault(chunk.source, ([], []))
+            own.append(chunk)
+            begins.append(chunk.first_line)
+
+    def lines(self, frames: FrameSource, source: int, first: int, last: int) -> list[str]:
+        """The lines `first` to `last` of a source."""
+        found: list[str] = []
+        chunks, begins = self._index.get(source, ([], []))
+        for chunk in chunks[max(0, bisect_right(begins, first) - 1) : bisect_right(begins, last)]:
+            text, ends = self._chunk(frames, chunk)
+            begin, end = max(first - chunk.first_line, 0), min(last + 1 - chunk.first_line, len(ends))
+            if end > begin:
+                inside = text[ends[begin - 1] + 1 if begin else 0 : ends[end - 1]]
+                found.extend(decode_part(line).rstrip("\r") for line in inside.split(b"\n"))
+        return found
+
+    def forget_text(self) -> None:
+        """Free the chunks that were decompressed."""
+        self._read.clear()
+        self._kept_bytes = 0
+
+    def _chunk(self, frames: FrameSource, chunk: Any) -> tuple[bytes, np.ndarray]:
+        """The text of a chunk, and where its lines end: to cut all of them apart takes longer than to unpack them."""
+        if chunk.place not in self._read:
+            while self._kept_bytes >= MAX_KEPT_BYTES:
+                self._kept_bytes -= len(self._read.pop(next(iter(self._read)))[0])
+            text = read_chunk_text(frames, chunk)
+            self._kept_bytes += len(text)
+            self._read[chunk.place] = text, np.flatnonzero(np.frombuffer(text, np.uint8) == ord("\n"))
+        return self._read[chunk.place]

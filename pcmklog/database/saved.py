@@ -22,13 +22,21 @@ from pcmklog import __version__
 from pcmklog.bundle.streams import open_pieces
 from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write, fingerprints, layout, views
-from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
+from pcmklog.database.layout import (
+    BACKUP,
+    DISPLACED,
+    MAIN,
+    Relation,
+    TableAdditions,
+    quote_name,
+    quote_text,
+    read_definitions,
+)
 from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_original, split_into_pages
 from pcmklog.database.rows import group_rows
 from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
 from pcmklog.database.tuning import NO_READ_AHEAD
-from pcmklog.database.upgrade import BACKUP, TableAdditions, read_definitions
 from pcmklog.model import STATUS_FORMAT, Bundle, Given, Member, Note, PcmklogError
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file

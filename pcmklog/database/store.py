@@ -23,14 +23,13 @@ from pcmklog.bundle.files import BULK_PATH, is_collected_non_log
 from pcmklog.common.times import keep_dated_events
 from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
-from pcmklog.database.rawtext import FrameSource, FrameSpool
+from pcmklog.database.rawtext import FrameSource, FrameSpool, LineReader
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
 from pcmklog.database.results import Results
 from pcmklog.database.rows import flatten_if_few, group_rows, make_row_type, to_array
 from pcmklog.database.source_paths import PathIndex
 from pcmklog.database.statements import DEFINITION, find_changed_table, parse_if_single, parse_statements
 from pcmklog.database.table_cache import TableCache
-from pcmklog.database.texts import LineReader
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES, WholeLine, join_broken_lines
 from pcmklog.model import COLUMNS, STATUS_FORMAT, Block, DatedEvent, Event, Evidence, Line, Note, Setting
 from pcmklog.parsers import daemons
@@ -475,7 +474,7 @@ class Store:
         """Return some lines of a source in the form of `quote_lines`."""
         if not self.is_binary_journal(source):
             return lines
-        from pcmklog.parsers.journal.quoting import quote_entry  # noqa: PLC0415 - few bundles have one
+        from pcmklog.parsers.journal.fields import quote_entry  # noqa: PLC0415 - few bundles have one
 
         return [*map(quote_entry, lines)]
 

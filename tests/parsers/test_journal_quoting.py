@@ -6,8 +6,7 @@ import subprocess
 import pytest
 
 from pcmklog.analyze import analyze, show
-from pcmklog.parsers.journal.fields import format_record
-from pcmklog.parsers.journal.quoting import quote_entry
+from pcmklog.parsers.journal.fields import format_record, quote_entry
 from tests.support.paths import ROOT
 
 

@@ -11,7 +11,7 @@ from pcmklog import pipeline
 from pcmklog.ingest.files import blocks
 from pcmklog.ingest.time import raw_lines
 from pcmklog.parsers import chain
-from pcmklog.parsers.exports import embedded, json_arrays, json_records
+from pcmklog.parsers.exports import embedded, json_records, objects
 from pcmklog.parsers.records import UNDATED, Finder
 from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
 from pcmklog.parsers.timestamps.times import parse_column_time, parse_time
@@ -47,9 +47,9 @@ def export(name, records=RECORDS):
 def small_blocks(monkeypatch):
     monkeypatch.setattr(blocks, "BLOCK_BYTES", 1 << 13)
     monkeypatch.setattr(chain, "LARGE_BLOCK_BYTES", 1 << 12)
-    for module in (json_arrays, embedded):
+    for module in (objects, embedded):
         monkeypatch.setattr(module, "PIECE_BYTES", 1 << 15)
-    for module in (json_arrays, json_records):
+    for module in (objects, json_records):
         monkeypatch.setattr(module, "MIN_PIECE_BYTES", 1 << 13)
 
 

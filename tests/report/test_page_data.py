@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.ingest.time.line_order import LoggedLines
+from pcmklog.ingest.time.message_order import LoggedLines
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
 from pcmklog.report.data.lines import selection

@@ -19,8 +19,7 @@ from statistics import median
 from typing import NamedTuple
 
 from pcmklog.analyze import Examined
-from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips
-from pcmklog.ingest.time.sync.causal_order import select_unambiguous
+from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips, select_unambiguous
 from pcmklog.ingest.time.sync.sync_points import find_sync_points
 from pcmklog.model import Finding
 from pcmklog.pipeline import examine

@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator
 from typing import IO
 
 from pcmklog.bundle.entries import Entry, Report, open_empty_stream
-from pcmklog.bundle.leftovers import has_backslashes
 from pcmklog.bundle.limits import UnpackBudget
+from pcmklog.bundle.names import has_backslashes
 from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, ReadError, Stream
 from pcmklog.model import UNREAD_FILE
 

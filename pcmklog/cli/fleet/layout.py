@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 
 from pcmklog.bundle.files import LOG_OR_CONFIG, SCHEDULER_INPUT
 from pcmklog.bundle.kinds import NAMES, detect_bundle_kind
-from pcmklog.bundle.leftovers import is_os_metadata
+from pcmklog.bundle.names import is_os_metadata
 from pcmklog.common.lazy_regex import compile_lazily
 
 NOTES_SUFFIX = ".notes.md"

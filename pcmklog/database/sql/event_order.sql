@@ -47,7 +47,7 @@ asof left join beside z on z.source = f.source and z.logged = f.logged and f.lin
 where a.source is not null or z.source is not null;
 
 -- the events in the order of `logged`, those of one second in the order of their leading files;
--- ingest/time/event_order.py corrects it where another file contradicts it
+-- ingest/time/message_order.py corrects it where another file contradicts it
 create table event_order as
 select row_number() over () as id, * from (
   select f.id as fact, l.leader, l.longest, f.node, f.logged, f.digits, f.role, coalesce(l.pid, f.pid) as pid

@@ -22,8 +22,7 @@ from pcmklog.incidents.failures.line_ties import (
 )
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.ingest.files.records import is_filler
+from pcmklog.ingest.files.excerpts import is_excerpt, is_filler
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat

@@ -11,8 +11,7 @@ from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.grouping.open_lines import OpenLine
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.cluster_talk import reports_trouble
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.ingest.files.records import list_records
+from pcmklog.ingest.files.excerpts import is_excerpt, list_records
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import parse_operation_key, strip_instance
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED

@@ -11,9 +11,8 @@ from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import IO, Protocol, cast
 
-from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.files import JOURNAL
-from pcmklog.bundle.streams import open_pieces
+from pcmklog.bundle.streams import copy_aside, open_pieces
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.journal import export
 from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS

@@ -14,21 +14,19 @@ from typing import IO, TYPE_CHECKING, cast
 from zstandard import frame_content_size
 
 from pcmklog.bundle import LEFT_OUT, Bundle
-from pcmklog.bundle.files import is_archived_cib, is_collected_non_log, may_hold_log
+from pcmklog.bundle.files import is_archived_cib, is_collected_non_log, is_text, may_hold_log
 from pcmklog.bundle.limits import LimitNote, format_size
-from pcmklog.bundle.text import is_text
 from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database.store import Clock
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
-from pcmklog.ingest.files.classify import SourceKind, classify_source
+from pcmklog.ingest.files.classify import PlainTexts, ScannedText, SourceKind, classify_source
 from pcmklog.ingest.files.command_lines import get_command_lines
 from pcmklog.ingest.files.floods import FloodGuard
 from pcmklog.ingest.files.foreign_files import set_foreign_files_aside
 from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.locations import SOFTWARE_NOTE
 from pcmklog.ingest.files.markers import Marker
-from pcmklog.ingest.files.plain_text import PlainTexts, ScannedText
 from pcmklog.ingest.files.scheduler_inputs import parse_root_attributes
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary

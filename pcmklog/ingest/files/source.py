@@ -7,14 +7,18 @@ from functools import cached_property, wraps
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib, is_collected_non_log
-from pcmklog.bundle.text import is_text_file
+from pcmklog.bundle.files import (
+    SCHEDULER_INPUT,
+    describe_file_type,
+    is_archived_cib,
+    is_collected_non_log,
+    is_text_file,
+)
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
-from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
 from pcmklog.ingest.files.locations import is_source_code
-from pcmklog.ingest.files.other_logs import is_log_of_other_program
+from pcmklog.ingest.files.other_logs import has_cluster_line, is_log_of_other_program
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
 from pcmklog.parsers import Layout, apply_layout, config

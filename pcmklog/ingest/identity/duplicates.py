@@ -21,7 +21,7 @@ import numpy as np
 from pcmklog.common.windows import COPY_DELAY_S
 from pcmklog.ingest.identity.routine import skip_quiet_routine
 from pcmklog.ingest.time.backlog import BACKLOG_S, MARK_LATE_COPIES, order_backlogs
-from pcmklog.ingest.time.event_order import restore_file_order
+from pcmklog.ingest.time.message_order import restore_file_order
 from pcmklog.store import Row, Store
 
 UNDATED_WINDOW_S = 60.0  # a line without a timestamp has the time of the line before it

@@ -18,7 +18,7 @@ from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.database.store import IS_BULK
 from pcmklog.ingest.files.locations import UNUSED_NOTES
-from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
+from pcmklog.ingest.identity import header_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
 from pcmklog.ingest.time.rotation import (
@@ -192,7 +192,7 @@ def attribute_sources(store: Store) -> None:
     by_folder |= _attribute_namesakes(store, [s for s in sources_of_nodes if s.id not in by_folder], names)
     owners: dict[int, str | None] = {s.id: by_folder.get(s.id) or _find_owner(s, names) for s in sources_of_nodes}
     owners |= {s.id: names.alias.get(s.host) for s in central.values()}
-    if hidden := masked_hosts.name_masked_nodes(store, [s for s in sources if s.id not in by_folder]):
+    if hidden := header_hosts.name_masked_nodes(store, [s for s in sources if s.id not in by_folder]):
         owners |= hidden
         hosts = {s.host for s in sources if s.id in hidden}
         store.execute("delete from node_alias where node in (select unnest(?::varchar[]))", [*hosts])

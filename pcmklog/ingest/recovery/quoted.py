@@ -16,15 +16,14 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import HOLE, Template
-from pcmklog.ingest.files.cluster_lines import SYSTEM_FAMILIES, UNSIGNED
+from pcmklog.ingest.files.other_logs import SYSTEM_FAMILIES, UNSIGNED
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, format_record
-from pcmklog.parsers.timestamps.days import get_day
 from pcmklog.parsers.timestamps.spellings import ANCHOR
-from pcmklog.parsers.timestamps.times import Time, parse_time
+from pcmklog.parsers.timestamps.times import Time, get_day, parse_time
 
 SHORTEST = 8
 SURE = 16  # letters of a template that no sentence has by chance, where neither program nor level stands before them

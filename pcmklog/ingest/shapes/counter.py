@@ -16,8 +16,7 @@ import numpy as np
 
 from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.files.blocks import find_line_bounds
-from pcmklog.ingest.shapes.days import WrittenTime
-from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders
+from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders, WrittenTime
 from pcmklog.ingest.shapes.logins import find_user_managers, is_login, is_step
 from pcmklog.ingest.shapes.twins import Twins
 from pcmklog.ingest.shapes.variables import find_numbers_in_names, identify_shape, mask_block, mask_tokens

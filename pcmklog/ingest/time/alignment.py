@@ -6,7 +6,7 @@ is an offset.  Equal ids in two clusters prove nothing.  Without a common event 
 node is not known, and taken as right.  A clock whose offset changes from one sync point to the next drifts
 (`sync/drift_fit.py`) or was set (`sync/unsteady.py`).  A line of whole seconds is not before what stands above it in
 its file (`sql/within.sql`).  At last no effect stands before its cause, as far as that is open
-(`sync/causal_order.py`).
+(`enforce_causal_order`).
 """
 
 from collections import defaultdict, deque
@@ -24,7 +24,7 @@ from pcmklog.ingest.identity.clusters import LISTED, SHOWN
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
-from pcmklog.ingest.time.sync.causal_order import enforce_causal_order
+from pcmklog.ingest.time.sync.causal_bounds import enforce_causal_order
 from pcmklog.ingest.time.sync.clock_models import EventOffset, LinearDrift, SteppedClock, compute_event_offsets
 from pcmklog.ingest.time.sync.sync_points import (
     CONFIRMING_POINTS_S,

@@ -19,7 +19,7 @@ from pcmklog.ingest.time.daylight_saving import (
 from pcmklog.ingest.time.local_time import make_zone
 from pcmklog.ingest.time.sync.clock_models import MIN_STEP_S
 from pcmklog.parsers.timestamps.finder import Timestamp, find_timestamp, remove_colours
-from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
+from pcmklog.parsers.timestamps.stamps import list_utc_offsets
 from pcmklog.store import Query, Row, Store, once
 
 YEARLESS_AHEAD_S = 31 * DAY_S  # by which another log may go on after the cluster's logs end

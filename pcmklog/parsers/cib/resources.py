@@ -10,6 +10,8 @@ OLD_META = {"master-max": "promoted-max", "master-node-max": "promoted-node-max"
 CONTAINER_TYPES = ("docker", "podman", "rkt")
 MAX_REPLICAS = 1000
 
+UNKNOWN = "(by a rule)"
+
 
 def read_resources(cib: Cib) -> None:
     """Read the resources of a CIB into `cib.resources` and `cib.implicit`."""
@@ -106,3 +108,15 @@ def read_operation_defaults(cib: Cib, context: Context) -> Values:
     """Return what op_defaults sets for the operation in `context`."""
     blocks = cib.root.find_all("configuration", "op_defaults", "meta_attributes")
     return read_nvpairs(cib, blocks, "op_defaults", context)
+
+
+def collect_parameters(cib: Cib, resource: Resource) -> Values:
+    """Return the parameters of a resource with those of its parents; one that a rule sets has the value `UNKNOWN`."""
+    found = Values()
+    for owner in reversed([*cib.ancestors(resource)]):
+        found.update(owner.parameters)
+        elements = filter(None, map(cib.elements.get, (owner.template, owner.id)))
+        blocks = (block for element in elements for block in element.find_all("instance_attributes"))
+        for pair in (pair for block in blocks if block.find_all("rule") for pair in block.find_all("nvpair")):
+            found[pair.get("name")] = Value(UNKNOWN, pair.id, pair.line, owner.id, pair.get("name"))
+    return found

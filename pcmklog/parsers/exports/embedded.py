@@ -6,8 +6,8 @@ from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports.columns import Row, detect_columns, select_cluster_rows
-from pcmklog.parsers.exports.json_arrays import PIECE_BYTES, split_array
 from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, parse_fields, walk_rows
+from pcmklog.parsers.exports.objects import PIECE_BYTES, split_array
 from pcmklog.parsers.sampling import HEAD, HINT, RECORD, find_cluster_record
 
 ENCODER = json.JSONEncoder(ensure_ascii=False)

@@ -18,15 +18,17 @@ from typing import Any
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
-from pcmklog.parsers.exports.json_arrays import MIN_PIECE_BYTES, parse_piece, split_array
 from pcmklog.parsers.exports.objects import (
     LABEL,
     MAX_DEPTH,
+    MIN_PIECE_BYTES,
     collect_pairs,
     expand_cells,
     flatten_object,
     format_value,
     parse_json,
+    parse_piece,
+    split_array,
 )
 from pcmklog.parsers.exports.tables import describe_columns
 from pcmklog.parsers.records import Finder

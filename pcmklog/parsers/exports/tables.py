@@ -22,12 +22,11 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.exports import columns
-from pcmklog.parsers.exports.names import get_remark, score_name
+from pcmklog.parsers.exports.columns import get_remark, score_name
 from pcmklog.parsers.exports.objects import expand_cells
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
-from pcmklog.parsers.timestamps.days import describe_ambiguity
-from pcmklog.parsers.timestamps.times import parse_time
+from pcmklog.parsers.timestamps.times import describe_ambiguity, parse_time
 from pcmklog.parsers.transform import Context
 
 VALUE = compile_lazily(rb"\[\d+\]|: |^\d+$|\S{60}")  # what no name of a column has

@@ -1,4 +1,4 @@
-"""The names of systemd's units, and the properties that describe, order and bind them, from unit files and listings.
+"""The names of systemd's units, whether they are enabled, and the properties that describe, order and bind them.
 
     [Unit]                    Id=db.service                -> Unit db.service:
     After=a.service b.mount   After=a.service b.mount          After: a.service (origin-file)
@@ -7,7 +7,7 @@ Source: systemd.syntax(7), systemd.unit(5) and the dump of systemd 252; its shel
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import NamedTuple
 
@@ -29,6 +29,16 @@ SHOWN_SETTING = compile_lazily(
     r"=(?:\{ path=\S+ ; argv\[\]=)?(?P<value>\S.*?)(?: ; ignore_errors=.*)?"
 )
 """A line of `systemctl show` that says what a unit runs.  Most other lines are defaults or the unit's state."""
+
+ENABLED_UNIT = r"[\w@:.\\-]+\.(?:service|socket|timer|mount|path)"
+# `enabled-runtime` ends with the next boot, and a `static` unit starts if another one wants it.
+STATE_FORMS = (
+    compile_lazily(rf"(?P<unit>{ENABLED_UNIT}) +(?P<state>enabled|disabled|masked)(?:\s|$)"),
+    compile_lazily(rf"\s*Loaded: loaded \(/(?:[^/;]+/)+(?P<unit>{ENABLED_UNIT}); (?P<state>enabled|disabled)[;)]"),
+    compile_lazily(r"\s*(?P<service>[\w-]+): (?:in)?active/(?P<state>enabled|disabled)\s*$"),
+    compile_lazily(r"(?P<service>[\w.-]+)\s+0:\w+\s+1:\w+\s+2:\w+\s+3:(?P<state>on|off)\s"),
+)
+MAX_LINE_LENGTH = 300
 
 
 class UnitProperty(NamedTuple):
@@ -122,3 +132,27 @@ def expand_specifiers(value: str, unit: str) -> str:
     parts |= {letter.upper(): unescape_name(part) for letter, part in parts.items()}
     parts |= {"n": unit, "N": stem, "f": f"/{unescape_name(instance or prefix).lstrip('/')}", "%": "%"}
     return re.sub(r"%(.)", lambda found: parts.get(found[1], found[0]), value)
+
+
+# Whether units are enabled, from `systemctl list-unit-files`, `systemctl status`, `pcs status` and `chkconfig --list`.
+#
+# corosync.service     enabled     disabled
+#    Loaded: loaded (/usr/lib/systemd/system/corosync.service; enabled; preset: disabled)
+#   corosync: active/enabled              under "Daemon Status"
+# corosync        0:off   1:off   2:on    3:on    4:on    5:on    6:off
+
+
+class UnitState(NamedTuple):
+    """Whether a unit is started at boot; an init script has the name that systemd would give it."""
+
+    unit: str
+    is_enabled: bool
+    proof: Line
+
+
+def parse_unit_states(lines: Iterable[tuple[Line, str]]) -> Iterator[UnitState]:
+    """Yield the units that are enabled or disabled."""
+    for proof, text in lines:
+        if found := next(filter(None, (form.match(text[:MAX_LINE_LENGTH]) for form in STATE_FORMS)), None):
+            unit = found.groupdict().get("unit") or f"{found['service']}.service"
+            yield UnitState(unit, found["state"] in ("enabled", "on"), proof)

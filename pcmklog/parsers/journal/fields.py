@@ -1,7 +1,8 @@
-"""Format journal records as log lines; shared by the export, JSON and verbose formats."""
+"""Format journal records as log lines, and quote those lines as journalctl prints them."""
 
 import json
 import re
+import shlex
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
@@ -23,6 +24,11 @@ OPTIONAL_FIELDS = (
 FIELDS = (*OPTIONAL_FIELDS, "__REALTIME_TIMESTAMP", "_BOOT_ID")
 """The fields that a log line is made of; journalctl prints the last two unasked."""
 Fields = Mapping[bytes, bytes]
+
+HEADER = compile_lazily(
+    r"(?:<\d+>1 )?(?P<time>[\d-]{10}T[\d:.]{15})Z (?P<host>\S+) (?P<program>\S+) (?:(?P<pid>\d+)|-) "
+    rf"(?:- - |{ADDED_LEVEL.decode()} - \w+: )"
+)
 
 
 class Boots:
@@ -119,3 +125,23 @@ def _decode_value(value: object) -> bytes:
     if all(isinstance(number, int) and 0 <= number < 256 for number in value):
         return bytes(value)
     return _decode_value(value[0])
+
+
+# Quote the stored lines of a binary journal as `journalctl --utc -o short-iso-precise` prints them.
+#
+# The stored form keeps the priority of each entry, which that output lacks.
+
+
+def quote_entry(line: str) -> str:
+    """Return a stored line in the form of journalctl."""
+    if not (header := HEADER.match(line)):
+        return line
+    pid = f"[{header['pid']}]" if header["pid"] else ""
+    return f"{header['time']}+0000 {header['host']} {header['program']}{pid}: {line[header.end() :]}"
+
+
+def write_search_command(path: str, line: str) -> str:
+    """Return the command that prints the entry of a stored line from the unpacked file."""
+    command = f"journalctl --file={shlex.quote(path.rpartition('!')[2])} --utc -o short-iso-precise"
+    header = HEADER.match(line)
+    return f"{command} | grep -F {header['time']}" if header else command

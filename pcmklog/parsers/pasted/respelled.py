@@ -15,8 +15,7 @@ from itertools import pairwise
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.records import NOBODY, Finder
 from pcmklog.parsers.sampling import chunks, sample_cluster_lines
-from pcmklog.parsers.timestamps.days import choose_order, describe_ambiguity, get_day
-from pcmklog.parsers.timestamps.times import Time, parse_time
+from pcmklog.parsers.timestamps.times import Time, choose_order, describe_ambiguity, get_day, parse_time
 from pcmklog.parsers.transform import Context
 
 HALF_A_DAY = 12

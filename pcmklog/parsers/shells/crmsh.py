@@ -14,8 +14,7 @@ from xml.parsers import expat
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells import crmsh_constraints as constraints
-from pcmklog.parsers.shells.crmsh_constraints import SET_MARK
-from pcmklog.parsers.shells.crmsh_rules import COMPARISONS, TESTS, Words, read_nvpair_set
+from pcmklog.parsers.shells.crmsh_constraints import COMPARISONS, SET_MARK, TESTS, Words, read_nvpair_set
 from pcmklog.parsers.shells.document import (
     MAX_DEPTH,
     OPERATION_ATTRIBUTES,

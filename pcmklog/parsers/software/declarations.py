@@ -4,11 +4,12 @@
 """
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from importlib.resources import files
 from types import MappingProxyType
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
@@ -40,6 +41,11 @@ OTHER_SWITCHES = ("ja", "auto", "safe", "move")  # ocf_is_true takes the first; 
 UNKNOWN_VALUE = compile_lazily(r"lrm://|\*\*|xxx|\$|[<(\[{].*[>)\]}]")
 """A secret that is kept outside the CIB, a masked value, or a placeholder."""
 MIN_NAME_CHARS = 5  # among shorter names, one letter makes another word
+
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
+    from pcmklog.parsers.software.facts import Software
 
 
 @dataclass(frozen=True)
@@ -220,3 +226,18 @@ def _has_type(name: str, parameter: Parameter, value: str) -> bool:
             return not parameter.values or value.startswith(tuple(one.lower() for one in parameter.values))
         case _:
             return True
+
+
+def fill_arguments(software: Software, resource: Resource | None) -> dict[str, str]:
+    """Return those whose parameters are set or have a default; all but paths are in lower case."""
+    declaration = find_declaration(resource.agent) if resource and software.arguments else None
+    declared = declaration.parameters.items() if declaration else ()
+    parameters = {name: parameter.default for name, parameter in declared if parameter.default}
+    if resource:
+        parameters |= {name: resource.parameters.text(name).rstrip("/") for name in resource.parameters}
+    values = {}
+    for name, form in software.arguments.items():
+        with suppress(KeyError):
+            value = form.format_map(parameters)
+            values[name] = value if value.startswith("/") else value.lower()
+    return values

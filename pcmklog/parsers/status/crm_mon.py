@@ -16,8 +16,8 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status import _operations
-from pcmklog.parsers.status._failed_list import FailedList
 from pcmklog.parsers.status._groups import GroupReader
+from pcmklog.parsers.status._operations import FailedList
 from pcmklog.parsers.status._snapshot import (
     Fact,
     Snapshot,

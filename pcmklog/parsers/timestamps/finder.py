@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.named_fields import find_time_values
-from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
+from pcmklog.parsers.timestamps.stamps import list_utc_offsets
 
 if TYPE_CHECKING:
     from pcmklog.parsers.timestamps.times import Time

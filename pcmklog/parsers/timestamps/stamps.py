@@ -10,6 +10,7 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 
 
@@ -113,3 +114,15 @@ def _parse_offset(zone: bytes | None) -> int | None:
         return None if hours is None else hours * 3600
     seconds = int(zone[1:3]) * 3600 + int(zone[3:].lstrip(b":") or 0) * 60
     return -seconds if zone[:1] == b"-" else seconds
+
+
+@lru_cache(256)
+def list_utc_offsets(name: str) -> tuple[float, ...]:
+    """Return the seconds east of Greenwich of all zones with this name, the commonest first; none for another word.
+
+    >>> list_utc_offsets("CET"), list_utc_offsets("PST"), list_utc_offsets("LOG")
+    ((3600.0,), (-28800.0, 28800.0), ())
+    """
+    usual = [ZONES[name.encode()]] if name.encode() in ZONES else []
+    further = packaged.table("pcmklog.parsers.timestamps", "zones.toml")["hours"].get(name, ())
+    return tuple(hours * 3600.0 for hours in (*usual, *further))

@@ -12,7 +12,7 @@ from pcmklog.ingest.time.display import NODE, choose_display_zone, find_shared_z
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.clock_files import OFFSETS
-from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
+from pcmklog.parsers.timestamps.stamps import list_utc_offsets
 from pcmklog.query.notes.labels import HEADER, PRIVATE, WITHHELD
 from pcmklog.query.notes.parse import Field, Section
 from pcmklog.query.timeline.time_parser import TimeContext, list_readings, parse_time

@@ -16,7 +16,7 @@ from pcmklog.common.arrays import sort_distinct
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import DAY_S
 from pcmklog.ingest.files.blocks import cut_texts
-from pcmklog.ingest.time.line_order import MAX_CLOCK_END, LoggedLines, find_coarse_lines
+from pcmklog.ingest.time.message_order import MAX_CLOCK_END, LoggedLines, find_coarse_lines
 from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
 from pcmklog.ingest.time.raw_lines import ChunkLines, is_usual, unpack_chunk
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes

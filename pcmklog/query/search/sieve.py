@@ -12,7 +12,7 @@ from pcmklog.common.arrays import sort_distinct
 from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import formats
-from pcmklog.parsers.journal.quoting import quote_entry
+from pcmklog.parsers.journal.fields import quote_entry
 from pcmklog.query.search.chunk_texts import LineBlock
 from pcmklog.query.search.needs import Need
 from pcmklog.report.privacy.secrets.encodings import decode_audit_fields

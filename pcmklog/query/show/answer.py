@@ -7,7 +7,7 @@ from itertools import takewhile
 
 from pcmklog.ingest.identity.host_keys import drop_domain
 from pcmklog.model import PcmklogError
-from pcmklog.parsers.journal.quoting import write_search_command
+from pcmklog.parsers.journal.fields import write_search_command
 from pcmklog.query.show.citations import (
     Citation,
     list_readings,

@@ -15,7 +15,7 @@ from pcmklog.common.arrays import sort_distinct
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.shapes.records import split_known_header
-from pcmklog.ingest.time.line_order import LoggedLines, find_earliest_times, place_lines
+from pcmklog.ingest.time.message_order import LoggedLines, find_earliest_times, place_lines
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.query.search.chunk_texts import LineBlock, map_chunks
 from pcmklog.query.search.found_lines import TURN_BITS, Batch, FoundLines, get_log_index, join_lines, separate_batches

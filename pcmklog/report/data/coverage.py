@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
+from pcmklog.database.near import load_event_times
 from pcmklog.database.rows import sort_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.ingest.identity.releases import format_release_range
 from pcmklog.model import UNKNOWN_FORMAT, Line, Section

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.ingest.files.records import list_records
+from pcmklog.ingest.files.excerpts import list_records
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.edits import Edit, Forecast

@@ -1,7 +1,7 @@
 """Parameters that do not fit what their agent declares."""
 
 from pcmklog.parsers.cib.model import Cib, Resource
-from pcmklog.parsers.cib.parameters import collect_parameters
+from pcmklog.parsers.cib.resources import collect_parameters
 from pcmklog.parsers.secret_names import may_name_secret
 from pcmklog.parsers.software.declarations import Declaration, Misfit, find_declaration, list_misfits
 from pcmklog.rules.checks.setup import Setup, Trap, Traps

@@ -6,7 +6,7 @@ These are remarks: a drop-in may exist without being in the bundle, and a holder
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.parsers.inventory.multipath import find_path_retry
+from pcmklog.parsers.inventory.storage import find_path_retry
 from pcmklog.rules.checks.lucky_orders import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs

@@ -30,9 +30,8 @@ from dataclasses import replace
 from ipaddress import ip_address
 from math import inf
 
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule

@@ -4,7 +4,7 @@ from dataclasses import replace
 from math import ceil
 
 from pcmklog.common.windows import LOSS_TO_FENCING_S, QUICK_REBOOT_S, ROUNDING_S, SYSTEMD_START_TIMEOUT_S
-from pcmklog.database.stamps import load_event_times
+from pcmklog.database.near import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.cluster_windows import find_token_ms

@@ -14,9 +14,8 @@ from pcmklog.common.windows import (
     STONITH_TIMEOUT_S,
     TRAILING_LINES_S,
 )
-from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time, load_event_times
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
 from pcmklog.parsers import daemons

@@ -25,9 +25,8 @@ from math import inf
 
 from pcmklog.common.times import unknown_first
 from pcmklog.common.windows import DYING_S, EPISODE_GAP_S, SAME_MOMENT_S
-from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time, load_event_times
 from pcmklog.database.rows import add_columns, coalesce
-from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES

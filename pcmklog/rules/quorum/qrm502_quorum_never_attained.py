@@ -24,9 +24,8 @@ from collections import Counter
 from collections.abc import Iterator
 
 from pcmklog.common.windows import QUORUM_WAIT_S
-from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time, load_event_times
 from pcmklog.database.rows import add_columns, coalesce, sort_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice

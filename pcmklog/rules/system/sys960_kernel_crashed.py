@@ -27,7 +27,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BURST_GAP_S
-from pcmklog.ingest.files.records import find_record
+from pcmklog.ingest.files.excerpts import find_record
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.long_messages import OOPS_ENDS
 from pcmklog.rule import rule

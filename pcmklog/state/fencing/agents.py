@@ -5,8 +5,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.ingest.files.records import is_filler
+from pcmklog.ingest.files.excerpts import is_excerpt, is_filler
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.store import Query, Row, Store, once
 

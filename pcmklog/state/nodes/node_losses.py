@@ -12,10 +12,9 @@ from typing import NamedTuple
 
 from pcmklog.common.times import is_after, unknown_first
 from pcmklog.common.windows import FENCING_RACE_S, LOSS_TO_FENCING_S, QUICK_REBOOT_S, SAME_MOMENT_S
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
-from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.cluster_windows import find_loss_detection_s, find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, list_spared_nodes, read_effective_fencings, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures

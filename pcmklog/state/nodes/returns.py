@@ -11,9 +11,8 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.common.windows import EARLY_BOOT_LINES_S, TRAILING_LINES_S
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, parse_boot_duration, read_runs

@@ -7,8 +7,8 @@ logged after that start, or the fencing node had no way to see it, nothing sugge
 from math import inf
 
 from pcmklog.common.windows import SAME_MOMENT_S
+from pcmklog.database.near import load_event_times
 from pcmklog.database.rows import coalesce
-from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.misnamed import find_misnamed_run

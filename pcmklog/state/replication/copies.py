@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.common.windows import DATABASE_MONITOR_S
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.parsers.software.arguments import fill_arguments
+from pcmklog.parsers.software.declarations import fill_arguments
 from pcmklog.parsers.software.facts import Software, find_software
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import list_lapses

@@ -8,10 +8,9 @@ from typing import NamedTuple
 
 from pcmklog.common.times import measure_gap, require_time, unknown_first, unknown_last
 from pcmklog.common.windows import EPISODE_GAP_S, MAX_ZONE_DIFFERENCE_S, SAME_RESULT_S, SLOW_OPERATION_S, ZONE_STEP_S
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.time.node_clock import get_own_clock
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import read_timeout

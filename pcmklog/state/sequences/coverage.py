@@ -10,8 +10,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.common.windows import ROUNDING_S
+from pcmklog.database.near import load_event_times
 from pcmklog.database.once import once_per_bundle
-from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.sequences.gaps import Gap, read_gaps
 from pcmklog.store import Store

@@ -10,9 +10,8 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import DIRECT_COMMAND_S, OVERTAKING_S, SAME_ATTEMPT_S
-from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.near import TimeIndex, index_by_time, load_event_times
 from pcmklog.database.rows import coalesce, get_first_field, group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.config.cluster_windows import find_join_s

@@ -15,9 +15,8 @@ from math import inf
 
 from pcmklog.common.times import keep_dated_events
 from pcmklog.common.windows import BOOT_S, BOOT_TO_CLUSTER_S, LONGEST_REBOOT_S, ROUNDING_S, SHUTDOWN_S, SYSLOG_START_S
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.rows import group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons

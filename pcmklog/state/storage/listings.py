@@ -9,7 +9,7 @@ from itertools import chain
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_arguments
 from pcmklog.model import Line
-from pcmklog.parsers.inventory import multipath, storage
+from pcmklog.parsers.inventory import storage
 from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
 from pcmklog.parsers.inventory.system import Mount, parse_mounts
 from pcmklog.parsers.inventory.usage import parse_mounted_devices
@@ -46,10 +46,10 @@ def list_multipath_maps(store: Store, node: str) -> list[MultipathMap]:
     return [*storage.parse_multipath_maps(_read_lines(store, node, MAPS))]
 
 
-def list_multipath_sections(store: Store, node: str) -> list[multipath.Section]:
+def list_multipath_sections(store: Store, node: str) -> list[storage.Section]:
     """Return the sections of multipath's configuration."""
     texts = (chain.from_iterable(_read_lines(store, node, one) for one in source) for source in MULTIPATH_SETTINGS)
-    return next(filter(None, ([*multipath.parse_sections([*lines])] for lines in texts)), [])
+    return next(filter(None, ([*storage.parse_sections([*lines])] for lines in texts)), [])
 
 
 def list_mounts(store: Store, node: str) -> list[Mount]:

@@ -11,9 +11,8 @@ from pcmklog.common.windows import (
     REPORT_RESOLUTION_S,
     ROUNDING_S,
 )
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, load_event_times
 from pcmklog.database.rows import coalesce, make_row
-from pcmklog.database.stamps import load_event_times
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.shutdowns import HostShutdown, list_host_shutdowns
 from pcmklog.state.nodes.node_losses import find_node_losses

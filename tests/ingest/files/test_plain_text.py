@@ -6,8 +6,7 @@ import pytest
 
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.classify import SourceKind, classify_source
-from pcmklog.ingest.files.plain_text import PlainTexts
+from pcmklog.ingest.files.classify import PlainTexts, SourceKind, classify_source
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.files.source import HEAD_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import Scanner

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.database.wrapped_lines import join_broken_lines
-from pcmklog.ingest.files.records import group_lines
+from pcmklog.ingest.files.excerpts import group_lines
 from pcmklog.parsers.long_messages import find_deciding_line
 
 HEAD = "Nov  2 10:15:01 alpha "

@@ -5,7 +5,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.database.stamps import load_event_times
+from pcmklog.database.near import load_event_times
 from pcmklog.ingest.identity import routine
 from pcmklog.state.host.actions.job_effects import list_last_runs
 from pcmklog.state.host.actions.jobs import read_job_runs

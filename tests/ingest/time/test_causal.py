@@ -6,8 +6,15 @@ from typing import NamedTuple
 
 import pytest
 
-from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips, load_message_pairs
-from pcmklog.ingest.time.sync.causal_order import compute_line_times, compute_node_shifts, select_unambiguous
+from pcmklog.ingest.time.sync.causal_bounds import (
+    CausalBound,
+    compute_line_times,
+    compute_node_shifts,
+    find_causal_bounds,
+    find_round_trips,
+    load_message_pairs,
+    select_unambiguous,
+)
 from pcmklog.state.host.logs.lines import read_lines
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 

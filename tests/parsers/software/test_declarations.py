@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.parsers.cib.document import parse_cib
-from pcmklog.parsers.cib.parameters import collect_parameters
+from pcmklog.parsers.cib.resources import collect_parameters
 from pcmklog.parsers.software.declarations import Misfit, find_declaration, list_declared_agents, list_misfits
 from tests.rules.checks.cibs import cib, pairs
 

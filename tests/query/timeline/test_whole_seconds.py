@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 from pcmklog.analyze import build_report
-from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, place_lines
+from pcmklog.ingest.time.message_order import LoggedLines, find_coarse_lines, place_lines
 from pcmklog.pipeline import examine
 from pcmklog.query.timeline import rawlines, render
 from pcmklog.query.timeline.entries import build_timeline

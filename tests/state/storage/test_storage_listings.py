@@ -4,8 +4,13 @@ import pytest
 
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Line
-from pcmklog.parsers.inventory.multipath import find_path_retry, parse_sections
-from pcmklog.parsers.inventory.storage import parse_block_devices, parse_multipath_maps, parse_path_uses
+from pcmklog.parsers.inventory.storage import (
+    find_path_retry,
+    parse_block_devices,
+    parse_multipath_maps,
+    parse_path_uses,
+    parse_sections,
+)
 from pcmklog.state.host.boots.starting_units import list_awaited_units
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.storage.stacks import split_device

@@ -18,7 +18,7 @@ from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.parsers.software.arguments import fill_arguments
+from pcmklog.parsers.software.declarations import fill_arguments
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.state.config.origins import find_origin
 from pcmklog.words import NOBODY

@@ -16,7 +16,7 @@ from pcmklog.incidents.causes.timeouts import Timeout, advise_timeout, find_time
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged
 from pcmklog.parsers.cib.model import Cib, Operation, Resource
-from pcmklog.parsers.cib.parameters import UNKNOWN, collect_parameters
+from pcmklog.parsers.cib.resources import UNKNOWN, collect_parameters
 from pcmklog.parsers.cib.values import PROMOTED, UNPROMOTED
 from pcmklog.parsers.software.declarations import Declaration, Misfit
 from pcmklog.rules.checks.parameters import (

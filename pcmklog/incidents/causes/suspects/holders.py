@@ -16,8 +16,7 @@ from pcmklog.incidents.causes.suspects.owners.units import is_foreign
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.model import Line
-from pcmklog.parsers.inventory.system import parse_processes
-from pcmklog.parsers.inventory.users import User, parse_users
+from pcmklog.parsers.inventory.system import User, parse_processes, parse_users
 from pcmklog.parsers.software.facts import list_port_units, list_software
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.state.history.change import is_within

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common.times import is_between, require_time
 from pcmklog.common.windows import FENCING_RESULT_S, SAME_MOMENT_S
+from pcmklog.database.near import load_event_times
 from pcmklog.database.rows import coalesce
-from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.catalogue import Remedy, make_remedy
 from pcmklog.incidents.causes.judging.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.causes.questions import Case, WhoSet

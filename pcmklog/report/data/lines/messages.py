@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 import numpy as np
 
 from pcmklog.common.windows import ROUNDING_S
-from pcmklog.ingest.time.line_order import LoggedLines
+from pcmklog.ingest.time.message_order import LoggedLines
 from pcmklog.report.data.lines.blocks import strip_variables
 
 DETAIL = " | "  # Pacemaker's detail log has more behind it than syslog

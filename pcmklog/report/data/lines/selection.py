@@ -18,7 +18,7 @@ from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping.line_answers import ALARMING
 from pcmklog.incidents.incident import Incident
-from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, find_earliest_times, place_lines
+from pcmklog.ingest.time.message_order import LoggedLines, find_coarse_lines, find_earliest_times, place_lines
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import OUTPUT_MARKS, find_application_logs
 from pcmklog.report.data.lines.blocks import (

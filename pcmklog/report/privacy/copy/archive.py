@@ -16,7 +16,7 @@ from typing import IO, Any, NamedTuple, cast
 import zstandard
 
 from pcmklog.bundle import open_bundle
-from pcmklog.bundle.text import is_text_file
+from pcmklog.bundle.files import is_text_file
 from pcmklog.bundle.unread import COPY_LISTING, NoteFields, format_damage, select_unread_logs, summarize_unread_logs
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal

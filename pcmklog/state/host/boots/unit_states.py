@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import sort_rows
 from pcmklog.model import Line
-from pcmklog.parsers.inventory.units import UnitState, parse_unit_states
+from pcmklog.parsers.inventory.unit_properties import UnitState, parse_unit_states
 from pcmklog.state.host.collected.outputs import number_lines
 from pcmklog.store import Store, once
 

@@ -16,7 +16,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.inventory import network, system
 from pcmklog.parsers.inventory.network import Address, Interface, Lines, Listener
 from pcmklog.parsers.inventory.system import Mount, Process
-from pcmklog.parsers.inventory.units import UnitState
+from pcmklog.parsers.inventory.unit_properties import UnitState
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.collected.outputs import MAX_LINE_LENGTH, SYSSTATS, CommandOutput, read_node_outputs
 from pcmklog.state.host.logs.search import find_in_service_log, find_in_system_logs, select_system_chunks

@@ -5,9 +5,8 @@ from collections import Counter
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
-from pcmklog.ingest.files.cluster_lines import has_daemon_header
 from pcmklog.ingest.files.locations import UNUSED_NOTES
-from pcmklog.ingest.files.other_logs import CLUSTER_LOG
+from pcmklog.ingest.files.other_logs import CLUSTER_LOG, has_daemon_header
 from pcmklog.state.host.collected.collection import map_collectors
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Query, Row, Store, once

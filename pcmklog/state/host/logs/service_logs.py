@@ -22,7 +22,7 @@ from pcmklog.ingest.time.node_clock import NodeClock, get_clock
 from pcmklog.model import STATUS_FORMAT, Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
-from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
+from pcmklog.parsers.timestamps.stamps import list_utc_offsets
 from pcmklog.state.host.logs.programs import name_program
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
@@ -277,7 +277,7 @@ def _may_be_ambiguous(timestamp: Timestamp) -> bool:
 
 def _choose_order(clock: NodeClock, texts: Sequence[str]) -> NodeClock:
     """Return the clock with the order of day and month in which these lines of a log make most sense."""
-    from pcmklog.parsers.timestamps.days import list_orders  # noqa: PLC0415 - as in `parsers/timestamps/finder.py`
+    from pcmklog.parsers.timestamps.times import list_orders  # noqa: PLC0415 - as in `parsers/timestamps/finder.py`
 
     dated = [(text, timestamp.date) for text in texts if (timestamp := clock.find_timestamp(text)) and timestamp.date]
     readings: dict[tuple[float, ...], str] = {}

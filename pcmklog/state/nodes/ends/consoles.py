@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.common.windows import BOOT_S
-from pcmklog.database.stamps import load_event_times
+from pcmklog.database.near import load_event_times
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event
 from pcmklog.state.onset import Onset
