@@ -21,8 +21,9 @@ from pcmklog.parsers.transform import Context, Stage, Transform, make_cleaner
 
 OWN_MODULES = frozenset(
     {
-        "_parts", "chain", "explained", "headers", "lead", "named_fields", "plugins", "prechecks", "records",
-        "registry", "resource_names", "sampling", "sorting", "transform", "trouble_words",
+        "_parts", "chain", "explained", "headers", "lead", "long_messages", "named_fields", "plugins", "prechecks",
+        "records", "registry", "resource_names", "sampling", "secret_names", "setting_names", "sorting", "transform",
+        "trouble_words", "user_patterns",
     }
 )  # fmt: skip
 CLEANER_ORDER = 100  # after those of the package
