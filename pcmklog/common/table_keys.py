@@ -1,6 +1,6 @@
 """Find the keys of parsed TOML that nothing reads.
 
-A table of the package with such a key is refused.  A user's file gets a warning, and is used without the key.
+A table of the package with such a key is refused.  A user's file usually gets a warning, and is used without the key.
 The known keys are the fields of a record (`read_record`), or else those of a form (`user_files.py`).
 """
 

@@ -1,13 +1,14 @@
 """The kinds of TOML files that users write, and the keys that each kind may have (its *form*).
 
-pcmklog warns of an unknown key in a user's file, and uses the file without that key.  The package's own files of these
-kinds have the same forms, which a test checks.  A run without users' files does not import this module.
+pcmklog warns of an unknown key in a user's file, and uses the file without that key.  In a table with `StrictKeys`, an
+unknown key is an error instead.  The package's own files of these kinds have the same forms, which a test checks.
+A run without users' files does not import this module.
 """
 
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
-from pcmklog.common.table_keys import KEY_IS_IGNORED, UnknownKey, warn_once
+from pcmklog.common.table_keys import KEY_IS_IGNORED, UnknownKey, refuse_unknown_keys, warn_once
 from pcmklog.model import PcmklogError
 
 
@@ -37,6 +38,10 @@ class Keys(Form):
         self.known, self.inner = frozenset((*keys, *inner)), inner
 
 
+class StrictKeys(Keys):
+    """A table in which an unknown key is an error, because ignoring a misspelt condition would cause false findings."""
+
+
 class Names(Form):
     """A table whose keys are data, such as the names of entries.  `each` is the form of an entry that is a table."""
 
@@ -55,12 +60,12 @@ _LINE = (
     "kinds text emitter level title subject priority scope severity why advice extra variant operation daemon "
     "node_field witness peer_only transient min_burst superseded_by fallback says_why"
 )
-_NEIGHBOUR = Keys("kinds on within", details=WORDS)
+_NEIGHBOUR = StrictKeys("kinds on within", details=WORDS)
 RULE_TABLE = Keys(
     "code",
     rule=Keys("name severity summary what why advice reads"),
     impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
-    event=Keys(
+    event=StrictKeys(
         "kinds title with_routine fold_within severity variant extra says_why",
         details=WORDS,
         preceded_by=_NEIGHBOUR,
@@ -172,13 +177,18 @@ def read_user_file(
 def select_known(
     form: Form | None, value: Any, file: str, path: tuple[str | int, ...], report: Callable[[UnknownKey], None]
 ) -> Any:
-    """Return a value without the keys that its form does not know, and report those keys."""
+    """Return a value without the keys that its form does not know, and report those keys.
+
+    Raise PcmklogError for an unknown key in a table with `StrictKeys`.
+    """
     if form is None:
         return value
     if isinstance(value, list):
         return [select_known(form, item, file, (*path, number), report) for number, item in enumerate(value, 1)]
     if not isinstance(value, dict):
         return value
+    if isinstance(form, StrictKeys):
+        refuse_unknown_keys(value, form.known, _name_entry(file, path))
     selected = {}
     for key, inner in value.items():
         if form.known is None or key in form.known:

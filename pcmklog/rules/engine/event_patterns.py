@@ -119,7 +119,10 @@ def _read_window(section: Section, key: str) -> float:
     if isinstance(section.data[key], str):
         name = section.get(key, "")
         if name not in WINDOWS:
-            raise section.error(f"`{key}` has the unknown time window `{name}`{_suggest(name, WINDOWS)}")
+            raise section.error(
+                f"`{key}` has the unknown time window `{name}`. Write a number of seconds without quotes or a unit, "
+                f"as in `{key} = 30`, or the name of a time window{_suggest_similar(name, WINDOWS)}"
+            )
         return WINDOWS[name]
     seconds = section.get(key, 0.0)
     if not seconds > 0:  # this also refuses `nan`
@@ -129,8 +132,13 @@ def _read_window(section: Section, key: str) -> float:
 
 def _suggest(name: str, known: Collection[str]) -> str:
     """Return the end of an error message, with the name that was probably meant or else with all known names."""
+    return _suggest_similar(name, known) or f". The known names are {', '.join(known)}"
+
+
+def _suggest_similar(name: str, known: Collection[str]) -> str:
+    """Return the end of an error message, with the name that was probably meant; "" if no name is similar."""
     from difflib import get_close_matches  # noqa: PLC0415 - needed only after a mistake
 
     if similar := get_close_matches(name, known, 1):
         return f". The most similar name is `{similar[0]}`"
-    return f". The known names are {', '.join(known)}"
+    return ""

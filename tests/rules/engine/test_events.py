@@ -4,6 +4,7 @@ import tomllib
 
 import pytest
 
+from pcmklog.common.user_files import RULE_TABLE, read_user_file
 from pcmklog.model import EntryName, PcmklogError
 from pcmklog.rules.engine.events import match_patterns
 from pcmklog.rules.engine.tables import parse_table
@@ -104,3 +105,36 @@ def test_another_entry_can_be_required_or_be_an_excuse(condition, lost):
 def test_a_wrong_entry_is_refused_with_its_place(entry, problem):
     with pytest.raises(PcmklogError, match=rf"site\.toml, \[\[event\]\] 1.*{problem}"):
         read_patterns(entry)
+
+
+def read_users_table(text):
+    return read_user_file(RULE_TABLE, tomllib.loads(f'code = "ZZZ001"\n{text}'), "site.toml", lambda _: None)
+
+
+@pytest.mark.parametrize(
+    ("line", "misspelt", "meant"),
+    [
+        ('folowed_by = [{ kinds = ["fenced"], within = 5 }]', "folowed_by", "followed_by"),
+        ("fold_withn = 5", "fold_withn", "fold_within"),
+        ('preceded_by = [{ kinds = ["fenced"], withn = 5 }]', "withn", "within"),
+        ('unless_followed_by = [{ kinds = ["fenced"], within = 5, detail = { device = "x" } }]', "detail", "details"),
+    ],
+)
+def test_an_unknown_key_in_a_users_entry_is_an_error_with_a_suggestion(line, misspelt, meant):
+    problem = f"`{misspelt}` is not a known key. The most similar key is `{meant}`"
+    with pytest.raises(PcmklogError, match=rf"site\.toml, \[\[event\]\] 1.*{problem}"):
+        read_users_table(f"[[event]]\n{LOST}{line}")
+
+
+def test_an_unknown_key_in_another_section_of_the_same_file_is_only_a_warning(caplog):
+    table = read_users_table(f'[impact]\ntexxt = "x"\n[[event]]\n{LOST}')
+    assert (table["impact"], len(table["event"])) == ({}, 1)
+    assert "`texxt` is not a known key" in caplog.text
+
+
+@pytest.mark.parametrize(("window", "ending"), [("30s", "window."), ("30", "window."), ("burst_gab", "`burst_gap`.")])
+def test_the_error_for_an_unknown_window_shows_how_to_write_seconds(window, ending):
+    with pytest.raises(PcmklogError, match=r"a number of seconds .* `within = 30`") as error:
+        read_patterns(f'{LOST}followed_by = [{{ kinds = ["fenced"], within = "{window}" }}]')
+    assert str(error.value).endswith(ending)
+    assert "loss_to_fencing" not in str(error.value)
