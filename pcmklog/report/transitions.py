@@ -1,4 +1,8 @@
-"""Word what the scheduler planned, why, and the result of each action, for `pcmklog transition` and the HTML report."""
+"""Describe Pacemaker's transitions for `pcmklog transition` and the HTML report.
+
+Each transition becomes a `Plan` with three lists of `Step`: the reasons why the scheduler ran, the actions that it
+planned (such as a move), and the operations that the nodes then executed.  DC means the Designated Controller.
+"""
 
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
@@ -43,14 +47,14 @@ where path similar to '.*pe-(input|warn|error)-[0-9]+.*' order by id desc
 """
 TRIGGERS = frozenset({"node-joined", "node-rejoined", "node-lost"})
 """The timeline entries that cause a transition.  The DC's own lines do not say which node they concern."""
-SAME_REASONS_S = 2.0  # after a plan, in which the next plan without reasons of its own has the same reasons
+SAME_REASONS_S = 2.0  # a plan without reasons inherits those of a plan that is less than this much older
 NOTHING, NO_RESULT = "nothing to do", "no result in these logs"
 OK, FAILED = "ok", "failed"
 ABORTED = compile_lazily(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
 TRIGGERED = compile_lazily(r"^(?:\w+:\d+ - )?Triggered transition abort \((.*)\) : (.*)")
-"""The same in old releases."""
-OPERATION = compile_lazily(r"(\S+_\d+) ")  # at the start of the reason for an abort
-CAUSE = compile_lazily(r"tag=(\w+), id=([^(,][^,]*)")
+"""The form of an abort in old versions: `Triggered transition abort (<details>) : <reason>`."""
+OPERATION = compile_lazily(r"(\S+_\d+) ")  # such as `web_monitor_10000`, at the start of the reason for an abort
+CAUSE = compile_lazily(r"tag=(\w+), id=([^(,][^,]*)")  # the changed CIB element in the details of TRIGGERED
 
 
 @dataclass(frozen=True)
@@ -153,16 +157,18 @@ def _map_reasons(
 ) -> dict[int | None, list[Step]]:
     """Return the reasons for each transition by its event.  They are what happened since the transition before it."""
     by_dc: dict[str, list[Transition]] = group_rows(transitions, "scheduler")
-    positions = {dc: [transition.last_line for transition in planned] for dc, planned in by_dc.items()}
-    of_any_dc = [transition.last_line for transition in transitions]
+    positions_by_dc = {dc: [transition.last_line for transition in planned] for dc, planned in by_dc.items()}
+    all_positions = [transition.last_line for transition in transitions]
     reasons: dict[int | None, list[Step]] = {transition.event: [] for transition in transitions}
     for position, dc, step in sorted(_list_possible_reasons(store, since, until), key=lambda found: found[0]):
-        planned, lines = (by_dc.get(dc, []), positions.get(dc, [])) if dc else (transitions, of_any_dc)
-        index = count_earlier(lines, position, is_reaction=False)
+        # A reason belongs to the next transition of its DC, or of any DC if the reason concerns all of them.
+        planned, positions = (by_dc.get(dc, []), positions_by_dc.get(dc, [])) if dc else (transitions, all_positions)
+        index = count_earlier(positions, position, is_reaction=False)
         if index == len(planned):
             continue
         transition = planned[index]
-        is_first = transition is by_dc[transition.scheduler][0]  # then the event can be of any age
+        # No earlier transition limits the age of the reasons for a DC's first transition, so a time limit applies.
+        is_first = transition is by_dc[transition.scheduler][0]
         if not is_first or transition.ts - position.ts <= LEAD_UP_S:
             reasons[transition.event].append(step)
     for planned in by_dc.values():
@@ -216,6 +222,7 @@ def _list_fencing_results(store: Store) -> Iterator[_FencingResult]:
 
 def _list_actions(execution: Execution, fencings: Sequence[_FencingResult], zone: Zone) -> Iterator[Step]:
     transition = execution.transition
+    # The result of a planned fencing operation is the last one for its target before the next transition.
     first, stop = (bisect_right(fencings, ts, key=lambda row: row.ended) for ts in (transition.ts, execution.next_at))
     decided = {row.target: row for row in fencings[first:stop]}
     for node in sorted(transition.fences):
@@ -302,7 +309,8 @@ def _describe_move_decisions(store: Store, transition: Transition) -> Iterator[s
         if reaction.kind == "move" and not is_by_default:  # a default does not explain why anything had to move
             alike.setdefault((decision.entry, reaction.node, reaction.target, decision.settings), []).append(decision)
     for decisions in alike.values():
-        decision = add_origins(store, decisions[0])._replace(origins=())  # it drops the settings that need an origin
+        # `add_origins` is called only to drop the settings that count only if the logs show their change.
+        decision = add_origins(store, decisions[0])._replace(origins=())
         resources = [decision.reaction.resource for decision in decisions]
         if decision.settings and (sentence := describe_decision(decision, resources)):
             yield sentence.removesuffix(".")

@@ -52,7 +52,9 @@ def render(report: Report) -> str:
 
 
 class CopyWriter:
-    """Lays out units.  `charts` and the numbers of the `marks` are given by the keys of their units.
+    """Writes the HTML of the post-mortem from its units, which are the sections, paragraphs and rows that have keys.
+
+    `charts` has the markup of each chart, and `marks` has the number by which a chart refers to a timeline row.
 
     If the copy `is_editable`, each unit has its key and its texts as attributes, for assets/edited-copy.js.
     """

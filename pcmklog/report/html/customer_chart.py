@@ -1,7 +1,8 @@
 """The chart in the customer's post-mortem.  It has no tooltips, because the author must see all that is sent.
 
-The author can remove the caption, the labels of each row, and what the chart says about our cause.  A mark belongs to
-its row of the timeline, and disappears with that row.
+This module renders the ordinary chart, parses its markup, and gives a key to each part that the author can remove: the
+caption, the labels of each row, and what the chart says about the cause that pcmklog found ("our cause").  A mark is a
+number in the chart that refers to a row of the timeline.  If the author removes that row, the mark disappears too.
 """
 
 from collections.abc import Container
@@ -69,9 +70,10 @@ def format_final_chart(
 
 
 def _reject(account: Account) -> Account:
+    """Return the account of the same incident as it reads after an author has rejected our cause."""
     name = account.incident["id"]
     writer = Writer(reject_cause(account.writer.report, name), "customer", repeats_date=False)
-    return next(own for own in list_accounts(writer) if own.incident["id"] == name)
+    return next(rejected for rejected in list_accounts(writer) if rejected.incident["id"] == name)
 
 
 def _identify(event: EventLine) -> tuple[str, str, str]:
@@ -81,26 +83,32 @@ def _identify(event: EventLine) -> tuple[str, str, str]:
 def _draw(key: str, figure: Figure, account: Account) -> Element:
     """Return the chart of an account, which is that of the figure or its version without our cause."""
     events = account.list_events()
-    keys = dict(zip(map(_identify, figure.account.list_events()), figure.row_keys, strict=False))
+    # Without our cause, the timeline can have other rows, so the keys are looked up by the events' content.
+    keys_by_event = dict(zip(map(_identify, figure.account.list_events()), figure.row_keys, strict=False))
     numbered = zip(number_events(events), events, strict=True)
-    rows = {str(number): keys.get(_identify(event), "") for number, event in numbered}
+    keys_by_mark = {str(number): keys_by_event.get(_identify(event), "") for number, event in numbered}
     reader = _TreeReader()
     reader.feed(render_chart(account.writer, account.incident["chart"] or figure.chart, events, key=""))
     chart = reader.builder.close()
-    _adapt(chart, key, rows, "")
+    _adapt(chart, key, keys_by_mark, "")
     return chart
 
 
-def _adapt(element: Element, key: str, rows: dict[str, str], row_name: str) -> None:
+def _adapt(element: Element, key: str, keys_by_mark: dict[str, str], row_name: str) -> None:
+    """Remove the tooltips and buttons from an element and its descendants, and add the keys of the removable parts.
+
+    `row_name` is the node and the name of the enclosing chart row, such as `node1 web`.
+    """
     classes = element.get("class", "").split()
     if "chart-lane" in classes:
         row_name = element.get("data-node", "")
     elif "chart-row" in classes:
-        name = next((own.get("title", "") for own in element.iter() if "chart-name" in own.get("class", "")), "")
+        titles = (inner.get("title", "") for inner in element.iter() if "chart-name" in inner.get("class", ""))
+        name = next(titles, "")
         row_name = " ".join(dict.fromkeys(filter(None, (row_name, name.partition(",")[0]))))
     element.attrib = {name: value for name, value in element.items() if name in KEPT_ATTRIBUTES}
     if "chart-mark" in classes:
-        element.set("data-row", rows.get(element.text or "", ""))
+        element.set("data-row", keys_by_mark.get(element.text or "", ""))
     elif "chart-label" in classes:
         element.set("data-key", f"{key}{JOINT}Labels of {row_name}".strip())
     elif "chart-title" in classes:
@@ -112,7 +120,7 @@ def _adapt(element: Element, key: str, rows: dict[str, str], row_name: str) -> N
         if child.tag == "button" or "is-of-mark" in child.get("class", "").split():
             element.remove(child)
         else:
-            _adapt(child, key, rows, row_name)
+            _adapt(child, key, keys_by_mark, row_name)
 
 
 def _serialize(chart: Element) -> Markup:

@@ -1,4 +1,8 @@
-"""What the page's editor starts from: the customer's post-mortem, the notes, and the edits that reject each cause."""
+"""Build the data for the editor in the HTML report, in which an author edits the customer's post-mortem.
+
+The editor needs the unedited post-mortem, the existing notes, and the patterns that find passwords in a draft.  The
+browser cannot write a post-mortem, so the edits that reject an incident's cause (a "rejection") are computed here too.
+"""
 
 import json
 from typing import TypedDict
@@ -46,11 +50,12 @@ def pack_editable_copy(report: Report) -> str:
     charts: dict[str, Markup] = {
         unit.key: format_editable_chart(unit.key, unit.part) for unit in root.walk() if isinstance(unit.part, Figure)
     }
-    incidents = report["postmortem"]["incidents"]
-    most_urgent = incidents[: MAX_REJECTION_WORK // max(len(facts.get_rows(report, "incidents")), 1) + 1]
-    proposed = {one["id"] for one in most_urgent if "cause" not in one.get("noted", {})}
+    max_rejections = MAX_REJECTION_WORK // max(len(facts.get_rows(report, "incidents")), 1) + 1
+    most_urgent = report["postmortem"]["incidents"][:max_rejections]
+    # A cause that an author has already replaced cannot be rejected.
+    rejectable = {incident["id"] for incident in most_urgent if "cause" not in incident.get("noted", {})}
     rejections = {
-        unit.incident: _list_rejection(report, root, unit) for unit in root.walk() if unit.incident in proposed
+        unit.incident: _list_rejection(report, root, unit) for unit in root.walk() if unit.incident in rejectable
     }
     markup = CopyWriter(charts, {}, is_editable=True).format_document(root)
     return AccountPacker().pack(json.dumps({"markup": markup, "rejections": rejections}))

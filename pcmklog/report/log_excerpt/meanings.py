@@ -22,9 +22,11 @@ MAX_NAMES = 6
 
 
 def describe_meaning(line: ExcerptLine, facts: Sequence[Stated], *, is_aside: bool) -> str:
-    """Return what is known about a line, which states these `facts` if it is status output.
+    """Return the most specific explanation of a line, or an empty text.
 
-    A harmless line gets only a few words if it `is_aside`, because another line is more important.
+    The known problems that match the line (`line.answer`) come first, then the messages of services and their agents,
+    and then the general table of meanings.  If the line is status output, `facts` are the states that it reports.
+    `is_aside` means that another line is more important, so a harmless line is explained in only a few words.
     """
     if line.answer and line.verdict == "harmless" and line.answer.matches and is_aside:
         return f"Harmless: {line.answer.matches[0].problem.title}."

@@ -1,4 +1,9 @@
-"""Put the comparisons of an incident into words.  No sentence says that anything led to the failure."""
+"""Put the comparisons of an incident into words.
+
+A comparison shows the last messages of the failed program, how the failure differs from a "good run" (a time at which
+the same thing worked), and what was changed before.  A `Lead` is one such difference or change.  None of this is
+proven to be the cause, so no sentence says that anything led to the failure.
+"""
 
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
@@ -36,7 +41,7 @@ WITHHELD = "Some lines are not shown, because `--no-application-lines` excludes 
 
 def word_comparisons(report: IncidentReport, comparison: Comparison) -> Comparisons:
     """Return the comparisons with their sentences and their lines.  The caller binds the day of the incident."""
-    last_lines = ((_read_line(report, one.line), one.is_new) for one in comparison.last_lines)
+    last_lines = ((_read_line(report, last.line), last.is_new) for last in comparison.last_lines)
     values = [*_pair_messages(report, comparison), *map(_pair_versions, comparison.versions)]
     differences = [_describe_unit(report, unit) for unit in comparison.starting_units]
     differences += (describe_error(report, error) for error in comparison.errors)
@@ -48,7 +53,7 @@ def word_comparisons(report: IncidentReport, comparison: Comparison) -> Comparis
         "values": values,
         "differences": differences,
         "changes": [describe_change(report, lead) for lead in comparison.changes],
-        "new_lines": [line for own in comparison.new_lines if (line := _read_line(report, own))],
+        "new_lines": [line for new_line in comparison.new_lines if (line := _read_line(report, new_line))],
         "remark": compose(WITHHELD) if comparison.has_withheld_lines else [],
     }
 
@@ -80,8 +85,9 @@ def _introduce_lines(comparison: Comparison) -> Prose:
 
 
 def _explain_marks(comparison: Comparison, run: GoodRun, failed_at: float) -> Prose:
+    """Return the legend for the `+` marks.  A good run is either an operation or just a period of the log."""
     values = {"node": run.node, "began": clock(run.began), "ended": clock(run.ended), "operation": run.operation}
-    has_marks = any(one.is_new for one in comparison.last_lines)
+    has_marks = any(line.is_new for line in comparison.last_lines)
     if not run.operation and has_marks:
         return say("A `+` marks those that it did not log from <began> to <ended>", values)
     if not run.operation:

@@ -10,15 +10,17 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.words import NOBODY
 
 Clause = tuple[str, str, dict[str, str | Sequence[str]]]
-"""A service or node, the template of its predicate, and the values for that template."""
+"""A name, a predicate and its values, such as ``("web", "<is> running on `<nodes>`", {"nodes": ["a"]})``."""
 MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
+# The predicates for services that run on no node.
 FATES = {
     "down": "<is> not running",
     "unpromoted": "<has> no promoted instance",
     "stopped": "<has> been stopped cleanly",
     "removed": "<has> been removed from the configuration",
 }
+# The predicates for nodes that no incident affected.
 UNCONCERNED = {
     "stopped": "<is> no longer running the cluster software",
     "down": "<is> shut down",
@@ -76,14 +78,14 @@ def name_node_state(claim: NodeEndState) -> str:
     if state.state == "no pacemaker":
         return "<is> running Corosync but not Pacemaker"
     absence = state.absence
-    if state.state == "booted" and absence and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf):
+    has_booted_before_fencing = absence and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf)
+    if state.state == "booted" and has_booted_before_fencing:
         return "booted before the fencing was confirmed, and <is> out of the cluster"
     if state.is_waiting:
         return "<is> waiting for the other nodes without quorum"
+    only_corosync_seen = "<has> rejoined with Corosync, although the logs do not show Pacemaker working there"
     return {
-        "member": "<has> rejoined with Corosync, although the logs do not show Pacemaker working there"
-        if state.is_pacemaker_unseen
-        else "",
+        "member": only_corosync_seen if state.is_pacemaker_unseen else "",
         "booted": "<has> booted but <has> not rejoined the cluster",
         "separated": "<is> running but <has> not rejoined the other nodes",
         "stopped": UNCONCERNED["stopped"],

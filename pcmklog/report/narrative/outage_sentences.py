@@ -1,4 +1,8 @@
-"""Say which services were down, when and for how long, no more precisely than the logs show it."""
+"""Say which services were down, when and for how long, no more precisely than the logs show it.
+
+An example is "Resource `web` was down for 12 s, from 10:00:03 to 10:00:15".  An outage is "open" if the logs do not
+show its end.  A clone's outage `is_partial` if instances may have run on other nodes without appearing in the logs.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -27,9 +31,9 @@ from pcmklog.words import clock, day, display_zone, is_other_day
 def name_services(rows: Sequence[Outage]) -> Prose:
     """Return services with their kind, for their first mention."""
     names = [*dict.fromkeys(row.resource for row in rows)]
-    are_groups = all(row.resource == row.parent and row.resources[1:] for row in rows)
+    are_groups = all(row.resource == row.parent and len(row.resources) > 1 for row in rows)
     kind = "resource group" if are_groups else "resource"
-    return compose(f"{kind}{'s' if names[1:] else ''} `<names>`", names=names)
+    return compose(f"{kind}{'s' if len(names) > 1 else ''} `<names>`", names=names)
 
 
 def name_condition(claim: ServiceDown, *, is_plural: bool = False) -> str:
@@ -62,20 +66,21 @@ class Dating:
 
 def word_outages(claims: Sequence[ServiceDown], dating: Dating, end: OpenEnd | None = None) -> Prose:
     """Return the sentences on services that went down and came back together."""
-    claim, row = claims[0], claims[0].outage
-    is_plural = len({one.outage.resource for one in claims}) > 1
-    subject = name_services([one.outage for one in claims])
+    rows = [claim.outage for claim in claims]
+    claim, row = claims[0], rows[0]
+    is_plural = len({row.resource for row in rows}) > 1
+    subject = name_services(rows)
     if row.ended is None:
-        if len({int(one.outage.began) for one in claims}) > 1:  # "at about", for services that are a moment apart
+        began_in_different_seconds = len({int(row.began) for row in rows}) > 1
+        if began_in_different_seconds:  # an assumed time is written as "at about"
             claim = replace(claim, outage=row._replace(basis="assumed"))
         return _describe_open_outage(claim, subject, dating, end, is_plural=is_plural)
     if len(group_alike(claims)) > 1:
         return _describe_staggered(claims, dating)
     length = spell_outage(row)
     condition = name_condition(claim, is_plural=is_plural)
-    template = (
-        f"<subject> {condition}{' on `<node>`' if row.is_partial else ''}{' for <length>' if length else ''}<day>"
-    )
+    place = " on `<node>`" if row.is_partial else ""
+    template = f"<subject> {condition}{place}{' for <length>' if length else ''}<day>"
     if has_exact_begin(row) and row.is_end_seen:
         template += " at <began><zone>" if int(row.began) == int(row.ended) else ", from <began> to <ended><zone>"
     else:
@@ -94,7 +99,7 @@ def _describe_staggered(claims: Sequence[ServiceDown], dating: Dating) -> Prose:
     (length, first), *others = by_length.items()
     condition = name_condition(claims[0], is_plural=len(first) > 1)
     clauses = [compose(f"<services> {condition} for <length>", services=name_services(first), length=length)]
-    clauses += (compose("<services> for <length>", services=name_services(own), length=text) for text, own in others)
+    clauses += (compose("<services> for <length>", services=name_services(same), length=text) for text, same in others)
     period = "between <began> and <ended>" if has_exact_begin(rows[0]) else "until <ended>"
     values = {"began": clock(min(row.began for row in rows)), "ended": clock(find_latest(*(row.ended for row in rows)))}
     return say(f"<outages><day>, {period}<zone>", values, outages=list_prose(clauses), day=dating.day, zone=dating.zone)

@@ -1,4 +1,4 @@
-"""Write the part "Findings of your own rules", so that a user's rule is heard even if it does not lead an incident."""
+"""Write the part "Findings of your own rules", which lists every user-defined rule that matched."""
 
 from collections.abc import Sequence
 
@@ -23,18 +23,21 @@ def group_custom_findings(writer: Writer) -> dict[str, list[Row]]:
 
 
 def write_custom_findings(writer: Writer, advised: Sequence[Account] = ()) -> list[Block]:
-    """Return the title and the advice of one finding of each rule.  The steps of `advised` are printed elsewhere."""
+    """Return the title and the advice of one finding of each rule.
+
+    `advised` are the incidents whose steps the document already prints.  Their advice is not repeated.
+    """
     printed = {account.incident["steps_of"] for account in advised if account.incident["actions"]}
     headlines = {account.row.get("headline") for account in advised}
     items = []
     for findings in group_custom_findings(writer).values():
-        # A finding that gives an incident its title and its steps has already been heard.
-        unheard = [finding for finding in findings if finding["id"] not in printed & headlines]
-        if not unheard:
+        # A finding that gives an incident its title and its steps has already been reported in full.
+        unreported = [finding for finding in findings if finding["id"] not in printed & headlines]
+        if not unreported:
             continue
-        first = unheard[0]
+        first = unreported[0]
         title = writer.refer(end_sentence(writer.mark(first["title"])), first["id"])
-        count = plain(f"The rule matched {times(len(findings))}." if findings[1:] else "")
+        count = plain(f"The rule matched {times(len(findings))}." if len(findings) > 1 else "")
         advice = [] if first["id"] in printed else writer.write_step(facts.get_advice(first))
         items.append([*make_paragraphs(join_texts(title, count)), *advice])
     return make_section(HEADING, make_list(items))

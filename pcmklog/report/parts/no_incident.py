@@ -1,4 +1,8 @@
-"""Write the title and the short answer of a report without an incident."""
+"""Write the title and the short answer of a report without an incident.
+
+Such a report (a "review") describes the planned work and the final state.  It says that nothing has to be done only if
+`needs_no_action` finds no reason for doubt.  An author's notes can replace each part.
+"""
 
 from collections.abc import Iterator
 
@@ -29,7 +33,7 @@ def name_review(writer: Writer) -> Text:
 
 
 def is_disputed(writer: Writer) -> bool:
-    """Return whether this reader gets a text of an author that could contradict our result."""
+    """Return whether the document has a text from an author's notes that could contradict pcmklog's result."""
     return any(authored.write_statements(writer)) or has_disputing_part(writer.noted)
 
 
@@ -39,20 +43,22 @@ def state_result(writer: Writer) -> Text:
 
 
 def _has_answer(writer: Writer) -> bool:
+    """Return whether the input consists of whole logs that show a final state, unlike an excerpt."""
     return facts.has_whole_logs(writer.report) and bool(writer.postmortem.get("narrative", {}).get("final_state"))
 
 
 def write_answer(writer: Writer, *, is_brief: bool = False) -> Iterator[Block]:
     """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
-    requests, impact, state = _write_own_answer(writer) if _has_answer(writer) else ([], [], [])
+    requests, impact, state = _write_automatic_answer(writer) if _has_answer(writer) else ([], [], [])
     yield from answer.write_question(writer, writer.noted)
     yield from make_part(headings.WHAT_HAPPENED, authored.choose_part(writer, writer.noted, "cause", requests))
     yield from make_part(headings.IMPACT, authored.choose_part(writer, writer.noted, "impact", impact))
     yield from answer.write_final_state(writer, state, is_brief=is_brief)
-    yield from answer.write_risks(writer, []) if _has_answer(writer) or "risks" in writer.noted else ()
+    if _has_answer(writer) or "risks" in writer.noted:
+        yield from answer.write_risks(writer, [])
 
 
-def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
+def _write_automatic_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
     """Return what happened, the impact and the final state."""
     narrative = writer.postmortem["narrative"]
     requests = omit_restatements(map(writer.resolve, narrative["requests"]), writer.edited_entries)
@@ -82,10 +88,11 @@ def write_opening(writer: Writer) -> Iterator[Block]:
     if needs_no_action(writer):
         yield from make_paragraphs(plain(NOTHING_TO_DO))
     yield from make_paragraphs(describe_events(writer))
-    is_in_final_state = writer.reader == "customer" and _has_answer(writer) and not facts.get_section(report, "window")
-    if not is_in_final_state:
+    has_time_range = bool(facts.get_section(report, "window"))
+    is_summary_in_final_state = writer.reader == "customer" and _has_answer(writer) and not has_time_range
+    if not is_summary_in_final_state:
         yield from make_paragraphs(*(writer.read_markup(entry["text"]) for entry in writer.postmortem["summary"]))
-    if writer.reader == "engineer" and facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
+    if writer.reader == "engineer" and facts.get_rows(report, "sequences") and not has_time_range:
         from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few reports need it
 
         yield from make_paragraphs(writer.mark(describe_good_sequences(report)))

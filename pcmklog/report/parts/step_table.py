@@ -37,7 +37,7 @@ def write_step_table(account: Account, evidence: Sequence[ListedLine]) -> list[B
     if writer.reader == "customer":  # an author chooses which lines the customer gets, in the part "Evidence"
         blocks = [make_table(writer, table), *make_paragraphs(plain(LEGEND), tone="quiet")]
     else:
-        blocks = write_table(writer, table | {"finding": []}, evidence)  # the account of the incident says that
+        blocks = write_table(writer, table | {"finding": []}, evidence)  # other parts already state the finding
     return make_section(headings.STEP_TABLES[table["kind"]], blocks)
 
 
@@ -60,11 +60,13 @@ def write_table(writer: Writer, table: StepTable, quoted: Sequence[ListedLine] =
 
 def make_table(writer: Writer, table: StepTable) -> Table:
     """Return the cells of a table.  Only an engineer gets the ids of the sequences, and links to the log lines."""
-    is_engineer, rows = writer.reader == "engineer", []
+    is_engineer = writer.reader == "engineer"
+    rows = []
     for row in table["rows"]:
         cells = row["cells"]
-        texts = [plain(FIRST_DIFFERENCE * row["is_first_difference"]), writer.resolve(row["title"])]
-        texts += (writer.resolve(cell["text"]) for cell in cells)
+        mark = FIRST_DIFFERENCE if row["is_first_difference"] else ""
+        texts = [plain(mark), writer.resolve(row["title"]), *(writer.resolve(cell["text"]) for cell in cells)]
+        # A row emphasizes one fault, preferably the fault in the main column.
         faults = [place for place, cell in enumerate(cells) if cell["is_fault"]]
         emphasis = table["main_column"] if table["main_column"] in faults else next(iter(faults), None)
         links = [*[None] * LEADING_COLUMNS, *(cell["line"] for cell in cells)] if is_engineer else []

@@ -1,4 +1,8 @@
-"""Choose and shorten the step that a summary shows, and put steps together."""
+"""Select, join and shorten the steps of advice, for views that have no room for all of them.
+
+A step's text consists of instructions, of commands on lines of their own, and of the cautions that rendering added.
+`summarize_step` keeps the instructions, and quotes a command only if that command is short and changes nothing.
+"""
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
@@ -10,7 +14,7 @@ from pcmklog.rules.advice.render import DANGER
 from pcmklog.words import COMMAND
 
 SENTENCE_END = compile_lazily(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
-MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
+MIN_STEP_CHARS = 60  # sentences of unnumbered advice are kept until they reach this length
 
 HAS_CAUTION = "The full step below has a caution."
 RUN_COMMAND_ON = "Run this command on"
@@ -72,7 +76,9 @@ def summarize_step(step: AdviceStep) -> str:
     If a caution is omitted, the summary says so.
     """
     lines = [line.strip() for line in step.text.splitlines() if line.strip()]
-    excerpts = [*_list_excerpts(step, lines)] or [_end_sentence(line) for line in lines[:1] if not _is_command(line)]
+    excerpts = [*_list_excerpts(step, lines)]
+    if not excerpts:  # without a recognized instruction, the first line represents the step
+        excerpts = [_end_sentence(line) for line in lines[:1] if not _is_command(line)]
     required = max(step.instructions_to_change, 1)
     summary = " ".join(excerpts[:required])
     for excerpt in excerpts[required:]:
@@ -98,6 +104,7 @@ def _list_excerpts(step: AdviceStep, lines: Sequence[str]) -> Iterator[str]:
         if _is_command(line) or not (excerpt := _cut_after_instruction(line, step)):
             continue
         commands = [*takewhile(_is_command, lines[place + 1 :])]
+        # A step without an `effect` does not declare what its commands do, so none of them counts as read-only.
         is_check = bool(step.effect) and len(commands) == 1 and commands[0] not in changes
         is_quoted = is_check and len(commands[0]) <= MAX_COMMAND
         # The check of a known problem points to its command, which does not follow in a summary.
@@ -112,7 +119,8 @@ def _list_excerpts(step: AdviceStep, lines: Sequence[str]) -> Iterator[str]:
 def _cut_after_instruction(line: str, step: AdviceStep) -> str:
     """Return a line up to the last word of the instruction in it; nothing if it has none."""
     for instruction in step.instructions:
-        words = instruction[1:].rstrip(".:")  # a condition changes the first letter, and a command the last sign
+        # Rendering can turn "Start it." into "If it is down, start it:", so both ends are ignored.
+        words = instruction[1:].rstrip(".:")
         before, found, _ = line.partition(words) if words else ("", "", "")
         if found:
             return f"{before}{found}"

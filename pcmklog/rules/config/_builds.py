@@ -1,4 +1,8 @@
-"""Report the failures of a Corosync build that requires encryption and knet, for CFG701 and CFG704."""
+"""Report the failures of a Corosync build that requires encryption and knet, for CFG701 and CFG704.
+
+Corosync can be compiled to refuse unencrypted traffic.  A node with such a build either rejects a corosync.conf that
+works on the other nodes, or starts with encryption and then cannot communicate with them (an "encryption split").
+"""
 
 from dataclasses import replace
 
@@ -28,7 +32,7 @@ def blame_build(store: Store, finding: Finding, error: Event) -> Finding:
 
 
 def is_still_separated(store: Store, node: str | None) -> bool:
-    """Return whether a node starts by now, but still cannot join because the other nodes do not encrypt."""
+    """Return whether Corosync now starts on a node, but still cannot join because the other nodes do not encrypt."""
     return any(split.node == node and not split.has_joined_since for split in builds.list_encryption_splits(store))
 
 
@@ -67,7 +71,8 @@ def _lacks_key_for_default(store: Store, error: Event) -> bool:
         return False  # with this file, every build needs the key
     if builds.requires_encryption(store, error.node, error.ts):
         return True
-    # `corosync -t` logs no features, but only the build of a later startup can need a key with such a file.
+    # `corosync -t` does not log the build's features, so a later startup has to show them.  This file does not
+    # enable encryption, so only such a build can have needed the key.
     return file is not None and builds.requires_encryption(store, error.node)
 
 

@@ -1,4 +1,7 @@
-"""Select fencing operations from the timeline, with the episodes that describe them."""
+"""Find the fencing episodes that a rule has to report, and the timeline entry for each finding.
+
+An episode is a series of attempts to fence one node, up to a success or a long pause.
+"""
 
 from collections.abc import Iterator
 
@@ -12,9 +15,9 @@ SUCCESSES = ("fenced", "fencing-confirmed")
 
 
 def select_episodes(store: Store, *kinds: str) -> Iterator[tuple[FencingEpisode, EntryName | None]]:
-    """Yield each episode that has an entry of some kinds, with the first such entry.
+    """Yield each episode that has a timeline entry of one of these `kinds`, with the first such entry.
 
-    An episode that has lines without a time comes too, because the timeline cannot show those lines.
+    Lines without a time have no timeline entries, so an episode with such lines is yielded even without an entry.
     """
     entries = {proof: entry for entry in select_entries(store, *kinds, with_routine=True) for proof in entry.proofs}
     for episode in list_fencing_episodes(store):

@@ -1,4 +1,8 @@
-"""What status output says of fencing: its history, and unclean nodes that were still online."""
+"""Interpret the fencing history in status output, such as that of `crm_mon` or `pcs status`, for the fencing rules.
+
+Each entry is a `Stated` fact: `name` is the target, `node` is the executing node, `ts` is the time of the attempt, and
+`snapshot` identifies the output, which was `taken` at a later time.
+"""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -54,7 +58,7 @@ def make_history_candidate(
 ) -> Candidate:
     """Wrap a finding from the fencing history as a candidate, suppressed if it is over a day older than the output.
 
-    An old entry is not what the status was taken for.
+    The history keeps old entries, which are unlikely to concern the problem for which the status was saved.
     """
     candidate = status_candidate(store, fact, finding, superseded_by)
     is_old = fact.ts is not None and fact.taken is not None and fact.taken - fact.ts > DAY_S

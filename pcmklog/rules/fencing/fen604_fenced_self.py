@@ -43,9 +43,10 @@ from pcmklog.words import clock
 OWN_FENCING = "own-fencing-reported"
 WATCHDOG_TO_BOOT_S = 180.0  # from sbd's complaint to the boot that follows the reset
 MAX_COMPLAINTS = 8  # in the evidence
+# The messages after which sbd may stop feeding the watchdog.
 NO_LIVENESS = ("sbd.latency", "sbd.unhealthy", "sbd.servant_outdated", "sbd.majority_lost")
 COMPLAINTS = (*NO_LIVENESS, "sbd.pacemaker_lost", "sbd.messaging_lost", "sbd.disk_failed")
-RELIEFS = ("system.shutting_down", "sbd.servant_healthy", "sbd.healthy")  # after which no reset was due
+ALL_CLEAR = ("system.shutting_down", "sbd.servant_healthy", "sbd.healthy")  # after which no reset was due
 WORDS = {
     "fencing.of_us": "kept running at {} although its fencing had been reported as successful",
     "fencing.self": "was left to fence itself by its watchdog at {}",
@@ -82,22 +83,32 @@ def fenced_self(store: Store) -> Iterator[Finding]:
         for series in split_runs(of_node, partial(_is_same_episode, store)):
             yield _report(store, series)
     reported = TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
+    yield from _report_survivors(store, reported)
+    yield from _report_silent_resets(store, reported)
 
-    def is_reported(node: str | None, at: float | None) -> bool:
-        return at is not None and reported.has(node or "", at - BURST_GAP_S, at + BURST_GAP_S)
 
+def _is_reported(reported: TimeIndex, node: str | None, at: float | None) -> bool:
+    return at is not None and reported.has(node or "", at - BURST_GAP_S, at + BURST_GAP_S)
+
+
+def _report_survivors(store: Store, reported: TimeIndex) -> Iterator[Finding]:
+    """Yield the nodes that kept logging after their fencing, unless their own message about it is `reported`."""
     fenced = TimeIndex(
         make_row(id=0, node=entry.node, ts=entry.ts, entry=entry) for entry in select_entries(store, "fenced")
     )
     for breach in list_breaches(store, "fenced-is-silent"):
         node = breach.nodes[0]
-        if not is_reported(node, breach.ts):
+        if not _is_reported(reported, node, breach.ts):
             fencing = None if breach.ts is None else fenced.last(node, breach.ts)
             entry = name_entry(fencing.entry) if fencing else None
             yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events), entry=entry)
+
+
+def _report_silent_resets(store: Store, reported: TimeIndex) -> Iterator[Finding]:
+    """Yield the boots that followed sbd's warnings.  A watchdog resets its node without a log message."""
     for boot in select_entries(store, "booted"):
         complaints = _list_last_complaints(store, boot)
-        if complaints and not is_reported(boot.node, complaints[0].ts) and not is_reported(boot.node, boot.ts):
+        if complaints and not any(_is_reported(reported, boot.node, at) for at in (complaints[0].ts, boot.ts)):
             yield _report_watchdog(store, boot, complaints)
 
 
@@ -127,13 +138,13 @@ def _report(store: Store, series: Sequence[Entry]) -> Finding:
 def _list_last_complaints(store: Store, boot: Entry) -> list[Event]:
     """Return the messages with which sbd stopped feeding the watchdog, if the node logged a boot next."""
     recent = _index_sbd(store).between([boot.node or ""], boot.ts - WATCHDOG_TO_BOOT_S, boot.ts)
-    relieved = max((event.ts for event in recent if event.kind in RELIEFS), default=None)
-    return [event for event in recent if event.kind in NO_LIVENESS and (relieved is None or event.ts > relieved)]
+    cleared = max((event.ts for event in recent if event.kind in ALL_CLEAR), default=None)
+    return [event for event in recent if event.kind in NO_LIVENESS and (cleared is None or event.ts > cleared)]
 
 
 @once
 def _index_sbd(store: Store) -> TimeIndex:
-    return TimeIndex(store.events(*COMPLAINTS, *RELIEFS))
+    return TimeIndex(store.events(*COMPLAINTS, *ALL_CLEAR))
 
 
 def _report_watchdog(store: Store, boot: Entry, complaints: Sequence[Event]) -> Finding:

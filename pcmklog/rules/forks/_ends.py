@@ -1,4 +1,8 @@
-"""Select the ends of daemons from the timeline, and group them into series and respawn loops."""
+"""Select the ends of daemons from the timeline, and group them into series and respawn loops, for the FRK rules.
+
+An "end" is the exit or the death of one process.  In a respawn loop, a daemon ends and is restarted again and again,
+either by its parent or by systemd.  A loop is one finding, so the rules for single ends skip the ends in a loop.
+"""
 
 from bisect import bisect
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
@@ -57,7 +61,7 @@ class RespawnLoop(NamedTuple):
 
 @once
 def select_ends(store: Store) -> dict[DaemonEnd, Entry]:
-    """Return the timeline's entries about ends in order of time, each under the description of its end."""
+    """Return each end that the timeline shows, with its timeline entry, in order of time."""
     entries = {(entry.proofs[0], entry.details.program): entry for entry in select_entries(store, *END_KINDS)}
     failed_starts = {entry.proofs[0]: entry for entry in select_entries(store, "start-failed")}
     return {
@@ -115,6 +119,7 @@ def find_loops(store: Store) -> list[RespawnLoop]:
 
 
 def _list_loops_of_children(store: Store) -> Iterator[RespawnLoop]:
+    """Yield the loops in which pacemakerd or the Corosync plugin respawned a daemon."""
     entries = select_ends(store)
     limits = select_entries(store, "respawn-limit-reached")
     for (node, role), ends in group_rows(filter(_is_respawned, entries), "node", "role").items():
@@ -122,7 +127,7 @@ def _list_loops_of_children(store: Store) -> Iterator[RespawnLoop]:
             first, last = series[0].ts, series[-1].ts
             near = (limit for limit in limits if first - ROUNDING_S <= limit.ts <= last + BURST_GAP_S)
             reached = [limit for limit in near if (limit.node, daemons.get_role(limit.details.program)) == (node, role)]
-            limits = [limit for limit in limits if limit not in reached]
+            limits = [limit for limit in limits if limit not in reached]  # each belongs to only one loop
             if len(series) >= MIN_ENDS or reached:
                 last = max((last, *(limit.ts for limit in reached)))
                 yield RespawnLoop(node, series[-1].daemon, first, last, entries[series[0]], series, _cite(reached))
@@ -141,10 +146,12 @@ def _is_respawned(end: DaemonEnd) -> bool:
 
 
 def _list_loops_of_units(store: Store) -> Iterator[RespawnLoop]:
+    """Yield the loops in which systemd restarted a daemon's unit."""
     by_period: dict[tuple[str, str, int], list[Restart]] = {}
     for event in store.events("unit.restart_scheduled", "unit.start_limit_hit"):
         daemon = find_daemon_by_unit(event.fields.get("unit", ""))
         if daemon and event.node is not None and event.ts is not None:
+            # The number of earlier orderly stops keeps the restarts before and after such a stop apart.
             period = bisect(_map_good_stops(store).get((event.node, daemon), ()), event.ts)
             by_period.setdefault((event.node, daemon, period), []).append(Restart(event.ts, event))
     for (node, daemon, _), messages in by_period.items():
@@ -156,7 +163,8 @@ def _list_loops_of_units(store: Store) -> Iterator[RespawnLoop]:
 def _make_unit_loop(store: Store, node: str, daemon: str, series: Sequence[Restart]) -> RespawnLoop | None:
     limits = [event.id for _, event in series if event.kind == "unit.start_limit_hit"]
     restarts = [event.id for _, event in series if event.kind == "unit.restart_scheduled"]
-    if len(restarts) < (1 if limits else MIN_RESTARTS):
+    needed_restarts = 1 if limits else MIN_RESTARTS  # if systemd gave up, fewer restarts prove the loop
+    if len(restarts) < needed_restarts:
         return None
     first, last, entries = series[0].ts, series[-1].ts, select_ends(store)
     # The end before the first restart is a finding of its own.
@@ -168,6 +176,7 @@ def _make_unit_loop(store: Store, node: str, daemon: str, series: Sequence[Resta
 
 @once
 def _map_good_stops(store: Store) -> dict[tuple[str, str], list[float]]:
+    """Return the times of the orderly stops that ended a run of at least GOOD_RUN_S, by node and daemon."""
     stops: dict[tuple[str, str], list[float]] = {}
     for run in read_runs(store):
         if run.how == "stopped" and run.began and run.ended and run.ended - run.began >= GOOD_RUN_S:

@@ -39,6 +39,7 @@ from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import clock, times, version_key
 
 NOT_EXECUTABLE, NOT_FOUND = 126, 127  # the exit statuses of a shell
+# Each variant of the finding, with the error text and the exit status, either of which selects that variant.
 VARIANTS = {
     "missing": ("No such file", None),
     "status-127": ("(status 127)", NOT_FOUND),
@@ -49,7 +50,7 @@ MESSAGE_OF_PROCESS = """
 select 1 from event
 where node = ? and pid = ? and ts between ?::double and ?::double and daemon not in ('pacemakerd', 'corosync')
 limit 1
-"""
+"""  # until the exec succeeds, the new process logs under its parent's name
 _index_forks = index_by_time("select id, node, ts, fields->>'pid' as pid from event where kind = 'child.forked'")
 
 
@@ -92,6 +93,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
 
 
 def _is_of_glue(store: Store, node: str | None, program: str) -> bool:
+    """Return whether the package cluster-glue provides a program, as it does for lrmd up to Pacemaker 1.1.7."""
     release = next((version_key(row.pacemaker) for row in store.table("node") if row.name == node), ())
     return program == "lrmd" and bool(release) and release < (1, 1, 8)
 
@@ -138,6 +140,7 @@ def _list_by_status(store: Store) -> Iterator[ExecFailure]:
 
 
 def _is_silent_child_of_corosync(store: Store, end: DaemonEnd) -> bool:
+    """Return whether Corosync's plugin reported the end of a process that had logged nothing as a daemon."""
     if end.pid is None or daemons.get_role(store.event(end.events[0]).daemon) != "messaging":
         return False
     return not store.one(MESSAGE_OF_PROCESS, end.node, end.pid, end.ts - BURST_GAP_S, end.ts + SAME_MOMENT_S)

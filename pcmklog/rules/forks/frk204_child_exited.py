@@ -75,12 +75,13 @@ def child_exited(store: Store) -> Iterator[Finding]:
 def _is_error_exit(end: DaemonEnd) -> bool:
     if end.is_kill or end.is_unwatched or end.role in (MCP, MESSAGING):
         return False
-    if end.status == 0:
+    if end.status == 0:  # a clean exit is a fault only if an unexpected SIGTERM caused it
         return end.sigterm is not None
     return end.status != FATAL_STATUS and not end.is_fatal
 
 
 def _split_cascades(exits: Sequence[DaemonEnd]) -> list[list[DaemonEnd]]:
+    """Group the exits that follow a first exit within CASCADE_S, because daemons exit when they lose each other."""
     cascades: list[list[DaemonEnd]] = []
     for end in exits:
         if not cascades or end.ts - cascades[-1][0].ts > CASCADE_S:
@@ -90,7 +91,10 @@ def _split_cascades(exits: Sequence[DaemonEnd]) -> list[list[DaemonEnd]]:
 
 
 def _has_lost_parent(store: Store, cascade: Sequence[DaemonEnd]) -> bool:
-    """Return whether no parent was left to report exits.  Otherwise the daemons' own complaints do not prove them."""
+    """Return whether the daemons announced their exits at about the time when pacemakerd or Corosync ended.
+
+    A parent that was still running would have reported the exits, so the announcements alone do not prove them.
+    """
     if not _list_complaints(store, cascade):  # The daemons only failed to start.
         return False
     return _index_parent_ends(store).has(cascade[0].node, cascade[0].ts - CASCADE_S, cascade[-1].ts + CASCADE_S)
@@ -131,7 +135,7 @@ def _report(store: Store, cascade: Sequence[DaemonEnd]) -> Finding:
 def _word_exit(end: DaemonEnd) -> str:
     if end.status is None:
         return end.name
-    return f"{end.name} ({f'status {end.status}' if end.status else 'on SIGTERM'})"
+    return f"{end.name} (status {end.status})" if end.status else f"{end.name} (on SIGTERM)"
 
 
 @once

@@ -48,12 +48,14 @@ FORCED_END_S = 30.0  # in which a killed daemon is gone
 )
 def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
     """Report daemons that were killed because they did not stop in time, in one finding for each shutdown."""
+    # First come the kills by the daemon's parent or by systemd, which log that the stop took too long.
     forcings = {event.id for event in store.events("child.forced")}
     forced = [entry for entry in select_entries(store, "shutdown-stalled") if entry.proofs[0] in forcings]
     forced += (entry for end, entry in select_ends(store).items() if "unit.killing" in end.reporters)
     requests = TimeIndex(store.events("child.stopping") if forced else ())
     for series in split_series(store, forced, FORCED_STOP_GAP_S, attrgetter("node")):
         yield _report_forced(store, series, requests)
+    # Any other SIGKILL during a shutdown came from somebody else, such as an operator.
     reported = {(entry.node, entry.details.program) for entry in forced}
     by_others = (
         end for end in select_ends(store) if _is_killed_in_stop(end) and (end.node, end.daemon) not in reported
@@ -69,13 +71,14 @@ def _is_killed_in_stop(end: DaemonEnd) -> bool:
 
 
 def _report_forced(store: Store, series: Sequence[Entry], requests: TimeIndex) -> Finding:
+    """Return the finding for the kills of one shutdown.  Its evidence includes the stop `requests` and the exits."""
     first, node = series[0], series[0].node or ""
     names = [entry.details.program for entry in series]
     near = requests.between([node], first.ts - FORCED_STOP_GAP_S, series[-1].ts + FORCED_END_S)
-    asked = [event.id for event in reversed(near) if event.fields.get("child") in names]
+    request_ids = [event.id for event in reversed(near) if event.fields.get("child") in names]
     ends = (end for end in select_ends(store) if end.node == node and 0 <= end.ts - first.ts <= FORCED_END_S)
-    of_ends = [event for end in ends if end.daemon in names for event in end.events]
+    end_ids = [event for end in ends if end.daemon in names for event in end.events]
     title = f"{listing(names)} on {node} did not stop in time and was killed at {clock(first.ts)}."
     finding = report_entry(first, title, series[1:])
-    evidence = dict.fromkeys((*finding.evidence[:MAX_REPEATS], *asked[:MAX_REPEATS], *of_ends))
+    evidence = dict.fromkeys((*finding.evidence[:MAX_REPEATS], *request_ids[:MAX_REPEATS], *end_ids))
     return replace(finding, evidence=tuple(evidence))

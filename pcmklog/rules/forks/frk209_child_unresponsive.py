@@ -57,7 +57,9 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
     boots = group_rows(select_entries(store, "booted", with_routine=True), "node")
 
     def identify_repeat(entry: Entry) -> tuple[str | None, str, int]:
-        return entry.node, entry.details.program, bisect(boots.get(entry.node, ()), entry.ts, key=attrgetter("ts"))
+        """Return the key of a series.  Hangs before and after a reboot are separate findings."""
+        earlier_boots = bisect(boots.get(entry.node, ()), entry.ts, key=attrgetter("ts"))
+        return entry.node, entry.details.program, earlier_boots
 
     for series in split_series(store, entries, HANG_GAP_S, identify_repeat):
         finding = _report(store, series[0], [hangs[entry.proofs[0]] for entry in series])
@@ -68,12 +70,14 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
 def _report(store: Store, entry: Entry, hangs: Sequence[Hang]) -> Finding:
     daemon, events = entry.details.program, [event for hang in hangs for event in hang.events]
     kills = [hang.events[-1] for hang in hangs if hang.was_killed]
+    tries = max(hang.tries for hang in hangs)
     if kills:
-        outcome, severity = f" and was killed{f' {times(len(kills))}' if len(kills) > 1 else ''}", None
+        outcome = f" and was killed {times(len(kills))}" if len(kills) > 1 else " and was killed"
+        severity = None  # the rule's default
+    elif _is_starting(store, entry):
+        outcome, severity = f" while it was starting ({tries} tries)", "info"
     else:
-        outcome, severity = f" ({max(hang.tries for hang in hangs)} tries)", "warning"
-        if _is_starting(store, entry):
-            outcome, severity = f" while it was starting{outcome}", "info"
+        outcome, severity = f" ({tries} tries)", "warning"
     until = coalesce(events[-1].ts, entry.ts)
     title = f"{daemon} on {entry.node} did not respond to pacemakerd from {clock(entry.ts)} to {clock(until)}{outcome}."
     ends = _index_ends(store).between([entry.node or ""], entry.ts, until + DYING_S)

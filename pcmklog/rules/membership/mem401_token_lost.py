@@ -46,7 +46,7 @@ def token_lost(store: Store) -> Iterator[Finding]:
     """Report the timeouts of Corosync's token."""
     for entry in select_entries(store, "token-lost", with_routine=True):
         nodes, last = entry.details.nodes, entry.until or entry.ts
-        has_lost_member = entry.is_routine
+        has_lost_member = entry.is_routine  # the timeline marks a timeout as routine if it led to the loss of a node
         is_harmless = not has_lost_member and bool(
             _index_complete_memberships(store).between(nodes, entry.ts, last + MEMBERSHIP_LINES_S)
         )

@@ -101,14 +101,15 @@ def _report_opposite_views(store: Store) -> Iterator[Finding]:
     if not gone or store.one("select 1 from event where role = 'messaging' limit 1"):
         return
     # Two nodes that have also seen each other online were probably stopped one after the other.
-    settled = {frozenset((fact.host, fact.name)) for fact in facts if fact.state not in GONE}
+    skipped_pairs = {frozenset((fact.host, fact.name)) for fact in facts if fact.state not in GONE}
+    # The facts by the node that printed the status and the node that it shows as gone.
     views: dict[tuple[str | None, str | None], list[Stated]] = {}
     for fact in gone:
         views.setdefault((fact.host, fact.name), []).append(fact)
         pair = frozenset((fact.host, fact.name))
         opposite = _find_simultaneous(views.get((fact.name, fact.host), ()), fact)
-        if opposite and pair not in settled:
-            settled.add(pair)
+        if opposite and pair not in skipped_pairs:
+            skipped_pairs.add(pair)  # each pair is reported once
             yield _report_views(opposite, fact)
 
 

@@ -31,10 +31,13 @@ def name_cause(claim: AnyClaim) -> str:
 
 
 def _name_finding(claim: Found) -> str:
-    if {"setting", "working node"} <= (extra := claim.finding.extra).keys():
+    extra = claim.finding.extra
+    if "setting" in extra and "working node" in extra:
         return f"corosync.conf differs between {claim.node} and {extra['working node']} ({extra['setting']})"
+    if not get_impact(claim.finding.code).text:
+        return ""
     earlier = f", as it had {locate_findings(claim.earlier)}" if claim.earlier else ""
-    return get_impact(claim.finding.code).text and describe_effect([claim.finding]) + earlier
+    return describe_effect([claim.finding]) + earlier
 
 
 def _name_conclusion(claim: AnyClaim) -> str:
@@ -47,22 +50,30 @@ def _name_conclusion(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.ParameterChanged):
         name = f"{claim.value.operation} {claim.value.name}".strip()
         return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
+    return _fill_catalogue_entry(claim)
+
+
+def _fill_catalogue_entry(claim: AnyClaim) -> str:
+    """Fill the catalogue's template `because` with the claim's fields.  Return nothing if a value is unknown."""
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
-    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
+    if isinstance(claim, concluded.EffectStands) and len(claim.nodes) > 1:
         fields["node"] = fields["nodes"]
     if isinstance(claim, concluded.UnitOutOfOrder | concluded.StartHeldUp):
         fields["unit"] = describe_unit(claim.unit)
     entry = concluded.name_entry(claim)
+    # The catalogue can have an entry for the affected daemon, such as `stopped-corosync` instead of `stopped`.
     if isinstance(claim, concluded.EffectStands) and get_entry(special := f"{entry}-{claim.user.lower()}").because:
         entry = special
     needed = PLACEHOLDER.findall(expand_entry(entry, "because", fields))
-    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+    has_all_values = fields.keys() >= {*needed} and NOBODY not in fields.values()
+    return fill_entry(entry, "because", fields) if has_all_values else ""
 
 
 def _name_reason(claim: ProgramLogged) -> str:
-    """Return the class of an error in words, with the path that it is about."""
+    """Return a clause for the error that a program logged, preferably a clause with the affected path."""
     reason = found.name if (found := classify_reason(claim.quote)) else None
     path = extract_arguments(claim.quote).get("path")
     of_path = fill_placeholders(find_reason_lesson(reason, "of_path"), {"path": path}) if path else ""
     clause = of_path or (found.cause if found else "") or find_reason_lesson(reason, "cause")
-    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))
+    is_node_known = claim.node not in (None, NOBODY)
+    return f"{clause} on {claim.node}" if clause and is_node_known else clause

@@ -1,4 +1,8 @@
-"""Word the lengths and waits of outages, the orderly moves before a fault, and what a takeover meant for the data."""
+"""Write the phrases about outages: how long they lasted, what the recovery waited for, and whether data was lost.
+
+The logs often do not show exactly when a service went down.  An outage therefore began between `earliest` (None if
+that is unknown) and `latest`, and its length is given as a range if these times differ.
+"""
 
 from collections.abc import Iterable, Sequence
 from math import inf
@@ -17,6 +21,7 @@ MAX_NODES = 3  # that are named in a headline
 MAX_MEMBERS = 4  # of a group, that are named
 SHORTEST_OUTAGE_S = 0.1  # a shorter outage is reported as "less than" this
 NODE_SIGNS = ("no response", "fencing")  # the signs of an outage that are events of its node
+# The answers to "Was data lost in the takeover?", by the evidence about the secondary.
 ANSWERS = {
     "sync": "{new} was last reported in sync by {reporter} {when} ({quote}). "
     "No later log message contradicts that.{caveat}",
@@ -62,19 +67,18 @@ def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.S
 
 
 def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
-    """Return how, when and where a service went down and came back, as precisely as reports give that."""
+    """Return a key that is equal for two outages if a report would describe both in the same words."""
     row = claim.outage
     is_exact = row.earliest is not None and row.latest - row.earliest <= SAME_MOMENT_S
     bounds = (row.began, row.ended) if is_exact else (row.earliest, row.latest, row.ended)
-    is_local = row.is_partial or row.cause in IN_PLACE or row.sign in NODE_SIGNS or was_cut_off(row)
+    times = tuple(None if at is None else clock(at) for at in bounds)
+    is_begin_seen = is_exact and row.basis == "seen"
+    reported_cause = row.cause if row.is_removed or row.cause in IN_PLACE else ""
+    kind = (row.role, row.is_partial, claim.is_only_started, reported_cause)
+    mentions_node = row.is_partial or row.cause in IN_PLACE or row.sign in NODE_SIGNS or was_cut_off(row)
+    place = (row.source, row.sign) if mentions_node else None
     end = (format_outage_length(row), row.target, row.is_end_seen) if row.ended is not None else row.unseen_on
-    return (
-        (row.role, row.is_partial, claim.is_only_started, row.cause if row.is_removed or row.cause in IN_PLACE else ""),
-        tuple(None if at is None else clock(at) for at in bounds),
-        is_exact and row.basis == "seen",
-        (row.source, row.sign) if is_local else None,
-        (end, claim.status),
-    )
+    return kind, times, is_begin_seen, place, end, claim.status
 
 
 def describe_moves(rows: Sequence[Row]) -> str:
@@ -87,7 +91,7 @@ def describe_moves(rows: Sequence[Row]) -> str:
 
 
 def carries(role: Row, service: Row) -> bool:
-    """Return whether a promoted role came back within the outage of a group, as storage below it does."""
+    """Return whether the outage of a promoted role lies within a group's outage, as with DRBD below a file system."""
     is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
     return bool((role.role, service.role) == ("promoted", "started") and len(service.resources) > 1 and is_within)
 
@@ -121,9 +125,12 @@ def format_whole(seconds: float) -> str:
 
 
 def describe_data(claim: PrimaryLost) -> str:
-    """Return the answer on the data; nothing if the primary came back in place, or its replication is not described."""
+    """Return whether the loss of a primary may have lost data.  Return nothing if that question does not arise."""
     outage, ground, sign, by_hand = claim.takeover
-    if not (claim.is_described or sign) or (ground == "not promoted" and (sign is None or outage.ended is not None)):
+    is_replication_unknown = not claim.is_described and sign is None
+    # Without a promotion, data is at risk only while the primary is still down and a copy is known to be behind.
+    has_nothing_at_risk = ground == "not promoted" and (sign is None or outage.ended is not None)
+    if is_replication_unknown or has_nothing_at_risk:
         return ""
     answer = ANSWERS["outdated" if sign and sign.shows == "outdated" else ground].format(
         old=outage.source,
@@ -157,6 +164,7 @@ def describe_parts(outage: Row, waits: Sequence[Wait]) -> str:
     words: list[str] = []
     for kind, seconds in totals.items():
         length = format_whole(seconds) if outage.is_coarse else duration(seconds)
+        # The first part begins with the outage, so its length is only as exact as that time.
         if not words and outage.basis != "seen" and not was_cut_off(outage):
             length = f"about {format_whole(max(seconds, 1))}"
         words.append(f"{_name_part(kind, waits)} {length}")

@@ -1,4 +1,7 @@
-"""Word planned work: its name, its steps, its deviations, and what mends these."""
+"""Describe planned work, such as a rolling upgrade: its name, its steps, and its deviations from the procedure.
+
+The templates of the steps are in `steps.toml`.  The key `text` describes a step, and `ended` describes its reversal.
+"""
 
 from collections.abc import Sequence
 
@@ -21,15 +24,18 @@ def describe_step(step: WorkStep, key: str = "text") -> str:
 
 def describe_steps(steps: Sequence[WorkStep], key: str = "text") -> str:
     """Return steps of one kind as a clause, or with the key `ended` how they were taken back; empty without words."""
+    # A node that stayed off for a long time was not simply rebooted.
     is_late_boot = key == "text" and all(step.off_since is not None for step in steps)
     return _fill_steps("<node> <was> booted" if is_late_boot else load_step_kinds()[steps[0].kind].get(key, ""), steps)
 
 
 def _fill_steps(template: str, steps: Sequence[WorkStep]) -> str:
+    """Fill a template with the values of all steps: `<node> <was> booted` can become `a and b were booted`."""
     fields = ("node", "subject", "old", "new")
     names = {field: [*filter(None, dict.fromkeys(getattr(step, field) for step in steps))] for field in fields}
     names["node"].sort(key=natural)
-    values = {field: list_first(own, MAX_NAMES) for field, own in names.items()}
+    values = {field: list_first(listed, MAX_NAMES) for field, listed in names.items()}
+    # The verb agrees with the first of these fields that the template uses.
     subject = next((field for field in fields if f"<{field}>" in template), "node")
     values["was"] = "were" if len(names[subject]) > 1 else "was"
     text = fill_placeholders(template, values, needs_all=True).strip()

@@ -4,6 +4,9 @@ podman stop WebShop24                   a name, because the program is known to 
 /opt/site/appctl stop Billing2go        a name, because it is the object of a verb
 samba-tool user create bob Otter_52     a name and a password, because the subcommand creates a user
 /opt/site/join.sh Autumn2031            unknown, so only its appearance can decide
+
+An operand is an argument that is neither an option nor an option's value.  A program `is_known` if `arguments.toml`
+lists it in `takes_objects`, which means that its operands are normally the names of databases, volumes and the like.
 """
 
 import fnmatch
@@ -60,7 +63,10 @@ class Argument(NamedTuple):
 
 
 class Subject(NamedTuple):
-    """How a command concerns passwords.  Its operands begin at the position `first_operand` among its words."""
+    """The part of a command that concerns passwords or new users, such as `user create` in `samba-tool user create`.
+
+    The operands follow from the position `first_operand`.  If the command `begins_with_user`, the first is a user name.
+    """
 
     first_operand: int
     is_about_passwords: bool
@@ -68,7 +74,10 @@ class Subject(NamedTuple):
 
 
 def list_arguments(words: Sequence[str], *, writes: bool) -> Iterator[Argument]:
-    """Yield the words of one command with their roles; what `echo` writes into a file is judged as an edit."""
+    """Yield the words of one command that may be passwords or names, with their roles.
+
+    `writes` means that the output is redirected.  The text that `echo` writes to a file is left to the rules for edits.
+    """
     start = _find_program(words)
     yield from (Argument(word, Role.UNKNOWN) for word in words[:start] if VARIABLE.match(word) or " " in word)
     if start == len(words):
@@ -103,7 +112,7 @@ def _load_table() -> Any:
 def _find_program(words: Sequence[str]) -> int:
     """Return the position of the program, behind variables and behind wrappers such as `sudo` with their options."""
     wrappers, with_operand = _load_table()["wrappers"], _load_table()["wrappers_with_operand"]
-    options: list[str] | None = None
+    options: list[str] | None = None  # the last wrapper's options that take a value, such as `-u` for `sudo`
     awaits_value = awaits_operand = False
     for position, word in enumerate(words):
         program = word.rpartition("/")[2]
@@ -133,7 +142,10 @@ def _compile_known_programs() -> re.Pattern[str]:
 
 
 def _list_roles(command: Sequence[str], *, is_known: bool) -> Iterator[Role]:
-    """Yield NAME or UNKNOWN for each word of a command."""
+    """Yield NAME or UNKNOWN for each word of a command.
+
+    `awaits_object` is true after a word such as `stop`, which is followed by the name of the object that it acts on.
+    """
     yield Role.UNKNOWN
     awaits_object = _announces_object(command[0].partition(".")[0])
     for before, word in pairwise(command):
@@ -246,6 +258,7 @@ def _mark_passwords(command: Sequence[str], roles: list[Role], subject: Subject)
             roles[operands[0]] = Role.NAME
         elif len(operands) > 1 and PLAIN_USER.fullmatch(first):  # any other word may be the old password
             roles[operands[0]] = Role.UNKNOWN
+    # In `setpasswd bob Otter_52`, the last operand is the password, unless an option such as `-p` provides that.
     if subject.is_about_passwords and len(operands) > 1 and not any(map(_is_password_option, command)):
         roles[operands[-1]] = Role.PASSWORD
 

@@ -4,10 +4,11 @@ from pcmklog.report.privacy.secrets.appearance import is_unlike_account, is_unli
 from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, SecretPattern, make_secret_pattern
 
 USER = NO_QUOTES + r"""(?P<bare>\S+?)(?=["']*(?:[,.:]?(?!\S)|@'|\) \S+ on ))"""
-"""Ends before the quote or the punctuation of the message."""
+"""A user name without the quotes and punctuation after it, as in `user "bob",`, `'bob'@'host'` or `(to bob) al on`."""
 
 
 def _match_user(needs: tuple[str, ...], head: str, *, is_unix: bool) -> SecretPattern:
+    """Return the pattern for an implausible user name after `head`, in a line that has one of the texts in `needs`."""
     is_password = is_unlike_unix_account if is_unix else is_unlike_account
     place = make_secret_pattern("", rf"""(?:{head})["']?""", USER, lambda user: not is_password(user.strip("()")))
     return place._replace(needs=frozenset(needs))

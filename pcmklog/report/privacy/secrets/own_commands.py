@@ -14,7 +14,7 @@ from pcmklog.words import PLACEHOLDER
 
 BLANK = r"(?: \\\n *| )"
 """The summary continues a long command on the next line, and an author may copy that into the notes."""
-VALUE = r"(<[\w ]+>|'[^'`\n]*'|[^\s`]+?)"
+VALUE = r"(<[\w ]+>|'[^'`\n]*'|[^\s`]+?)"  # an unfilled placeholder, a quoted text or a word
 QUOTED_VALUE = r"([^'`\n]+?)"
 
 
@@ -63,6 +63,7 @@ def _list_templates() -> list[tuple[str, str]]:
 
 @cache
 def _compile_template(template: str) -> re.Pattern[str]:
+    """Return the expression for a command.  Group 1 is the whole command, and each further group is a value."""
     fixed_parts = PLACEHOLDER.split(template)[::2]
     expression = _escape(fixed_parts[0])
     for before, fixed in pairwise(fixed_parts):
