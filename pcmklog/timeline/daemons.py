@@ -98,7 +98,7 @@ def _list_events_of_process(end: DaemonEnd) -> list[int]:
 
 
 def _support_values(entry: Entry, events: Sequence[Event]) -> Entry:
-    """Return an end with the first line that has its PID, or as inferred if its lines lack one of its values.
+    """Cite the first line that has the PID of an entry.  Mark the entry as inferred if its lines lack a stated value.
 
     systemd reports an end without the PID, and the kernel omits the signal and shortens the program's name.
     """

@@ -140,6 +140,7 @@ def _split_episodes(store: Store, losses: Iterable[MemberLoss]) -> list[list[Mem
         if previous and loss.ts - previous.ts <= BURST_GAP_S:
             episodes[-1].append(loss)
             continue
+        # A late reaction to a peer that is still gone, such as its fencing, is not a new loss.
         is_still_gone = previous is not None and previous.back > loss.ts
         if not (is_still_gone and _find_aftermath(store).issuperset(loss.events)):
             episodes.append([loss])

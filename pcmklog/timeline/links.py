@@ -77,7 +77,11 @@ def _merge(first: Entry, later: Entry) -> Entry:
 
 
 def _list_changes(store: Store) -> Iterator[Entry]:
-    """Yield an entry for each change of a link between two nodes."""
+    """Yield an entry for each change of a link between two nodes.
+
+    A link's failure (a fall) is routine if one of its nodes was off.  The link's return is routine if the failure was,
+    or if one of the nodes was restarted in between.
+    """
     falls: dict[tuple[str, frozenset[str]], Entry] = {}
     for entry in (*_list_knet_changes(store), *_list_other_changes(store)):
         nodes = frozenset(filter(None, (entry.node, *entry.details.nodes)))
@@ -158,6 +162,7 @@ def _index_banners(store: Store) -> TimeIndex:
 def _is_paused(store: Store, node: str, ts: float) -> bool:
     """Return whether a node's Corosync was not scheduled.  It then answers on no link, and finds them all down."""
     report = _index_pauses(store).first(node, ts - TRAILING_LINES_S)
+    # Corosync reports a pause and its length only when the pause is over.
     return report is not None and report.ts - parse_seconds(report, "ms") - ROUNDING_S <= ts
 
 
@@ -198,7 +203,8 @@ def _is_off(store: Store, node: str, ts: float) -> bool:
     stops = read_planned_stops(store)
     # If the bundle lacks the node's own logs, only its return to the membership shows that it was started again.
     start = _index_starts(store).last(node, ts - SAME_MOMENT_S)
-    if stops.was_stopping(node, ts, before=min(find_loss_detection_s(store), ts - start.ts if start else inf)):
+    running_s = ts - start.ts if start else inf  # a stop before the last start no longer counts
+    if stops.was_stopping(node, ts, before=min(find_loss_detection_s(store), running_s)):
         return True
     end = _index_ends(store).last(node, ts + SAME_MOMENT_S)
     if end is None or ts - end.ts > find_loss_detection_s(store):

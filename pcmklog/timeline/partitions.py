@@ -17,7 +17,7 @@ REUNION_KINDS = ("membership.dirty_rejoin", "node.undead", "heartbeat.returned",
 
 
 def list_partition_entries(store: Store) -> Iterator[Entry]:
-    """Yield the partitions or, if the logs show none begin, the returns of peers that had kept running."""
+    """Yield the partitions.  If the logs show the start of none, yield the returns of peers that had kept running."""
     for losses in find_partitions(store):
         first, last = losses[0], losses[-1]
         nodes = tuple(sorted({node for loss in losses for node in (loss.observer, loss.peer)}))
@@ -51,6 +51,7 @@ def _find_sides(losses: Sequence[MemberLoss]) -> list[list[str]]:
 
 def _list_reunions(store: Store) -> Iterator[Entry]:
     """Yield the reports of a node that peers have come back with their old state."""
+    # The key of this index is a pair of nodes instead of a single node.
     returns = TimeIndex(
         make_row(id=0, node=f"{loss.observer} {loss.peer}", ts=loss.back) for loss in list_unexpected_losses(store)
     )

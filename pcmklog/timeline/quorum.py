@@ -80,7 +80,7 @@ def _follow_node(events: Sequence[DatedEvent]) -> Iterator[QuorumLoss]:
             if reports and event.ts - reports[0].ts >= ROUNDING_S:
                 yield QuorumLoss(node, reports[0].ts, reports, event)
             has_quorum, reports = True, []
-        elif event.kind != "quorum.lost":
+        elif event.kind != "quorum.lost":  # Corosync has started, or reminds that quorum is still missing
             has_quorum = False
         elif has_quorum or reports:
             reports.append(event)
@@ -134,6 +134,7 @@ def _index_stops_under_pacemaker(store: Store) -> TimeIndex:
 
 
 def _date_stop_under(corosync: DaemonRunRow, controllers: RunIndex) -> float | None:
+    """Return when a Corosync was stopped if Pacemaker's controller was still using it, and otherwise None."""
     if corosync.ended is None:
         return None
     just_before = corosync.ended - OVERTAKING_S
@@ -184,8 +185,9 @@ def _list_gains(store: Store) -> Iterator[tuple[str, float, int]]:
 
 
 def _merge_simultaneous(changes: Sequence[Entry]) -> list[Entry]:
+    """Merge the same change on several nodes at the same moment into one entry that lists these nodes."""
     merged: list[Entry] = []
-    latest: dict[tuple[str, bool], int] = {}
+    latest: dict[tuple[str, bool], int] = {}  # the position in `merged` of the last entry of each sort
     for change in sorted(changes, key=lambda change: change.ts):
         key, node = (change.kind, change.is_routine), change.node or ""
         first = merged[latest[key]] if key in latest else None

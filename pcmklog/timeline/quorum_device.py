@@ -20,7 +20,7 @@ LOSS_KINDS = (
     "quorum.device_lost", "qdisk.failed", "qdisk.hung", "qdisk.rebooting", "qdisk.score_low",
     "qdevice.votequorum_failed", "qdevice.server_error", "qdevice.heuristics_failed", "qdevice.configuration_wrong",
 )  # fmt: skip
-AROUND_IPV4 = compile_lazily(r"^::ffff:|:\d+$")
+AROUND_IPV4 = compile_lazily(r"^::ffff:|:\d+$")  # the prefix and the port in "::ffff:192.0.2.1:40312"
 
 
 def list_device_entries(store: Store) -> Iterator[Entry]:

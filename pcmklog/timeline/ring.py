@@ -75,6 +75,7 @@ def _list_retransmissions(store: Store) -> Iterator[Entry]:
             yield cite_episode("receive-failed", node, failures_first)
         elif count >= MIN_RETRANSMISSIONS:
             details = Details(occurrences=count, seconds=last - first if last - first >= ROUNDING_S else None)
+            # The whole burst has to be close to the same join, so the range runs from `last` to `first`.
             is_of_join = has_time_between(returns, last - RING_SETTLES_S, first + RING_SETTLES_S)
             entry = cite_episode("messages-retransmitted", node, events, details)
             yield entry._replace(is_routine=is_of_join and not is_excerpt(store))
@@ -115,6 +116,7 @@ def _follows_start_or_stop(ts: float, planned: Sequence[float]) -> bool:
 def _find_bursts(store: Store, events: Sequence[DatedEvent]) -> list[Sequence[DatedEvent]]:
     """Return the runs in which one node formed too many memberships."""
     needed = MIN_MEMBERSHIPS_IN_EXCERPT if is_excerpt(store) else MIN_MEMBERSHIPS
+    # The positions from which `needed` memberships follow within `FLAPPING_S`.  Adjacent positions are one burst.
     dense_starts = [
         start
         for start, (first, last) in enumerate(zip(events, events[needed - 1 :], strict=False))

@@ -98,6 +98,7 @@ def link_down(store: Store) -> Iterator[Finding]:
     lines = keep_dated_events(
         event._replace(ts=coalesce(event.ts, entries[event.id].ts)) for event in store.known(entries).values()
     )
+    # A fall is a line that reports a failed link.  If the peer may have died, the link itself need not be at fault.
     falls = sorted(
         (event for event in lines if not _may_peer_have_died(store, event)),
         key=lambda event: (event.ts, event.id),
@@ -112,7 +113,10 @@ def link_down(store: Store) -> Iterator[Finding]:
 
 
 def _may_peer_have_died(store: Store, fall: DatedEvent) -> bool:
-    """Return whether the logs of the peer do not show that its Corosync outlived a knet link.  See MEM407 for that."""
+    """Return whether the peer's logs cover a knet link's failure, but do not show that its Corosync survived it.
+
+    MEM407 reports such a failure as the loss of the peer.
+    """
     peer, ts = name_other_end(store, fall), fall.ts
     if fall.kind != "knet.link_down" or not has_logs_at(store, peer, ts):
         return False
@@ -121,7 +125,8 @@ def _may_peer_have_died(store: Store, fall: DatedEvent) -> bool:
         if (dead.link, dead.nodes) == (fall.fields.get("link"), {fall.node, peer}) and dead.since <= ts:
             return False
     run = find_run_at(store, peer, MESSAGING, ts + ROUNDING_S)
-    if run is None or coalesce(run.began, -inf) >= ts - ROUNDING_S:
+    was_running_before = run is not None and coalesce(run.began, -inf) < ts - ROUNDING_S
+    if not was_running_before:
         return True
     return all(coalesce(other.last, -inf) <= ts + ROUNDING_S for other in group_runs(store)[peer, MESSAGING])
 
@@ -176,7 +181,7 @@ def _count_failures(series: Sequence[Moment]) -> int:
 
 
 def _date_last_link_failures(store: Store, moments: Sequence[Moment]) -> dict[int, float]:
-    """Return when the last link between two nodes failed, by the events of their links that were down already."""
+    """Return when the last link between two nodes failed.  The keys are the events of their other links' failures."""
     if len({fall.fields.get("link") for moment in moments for fall in moment}) < 2:
         return {}
     return {

@@ -53,7 +53,10 @@ def _report_wait(store: Store, node: str, ts: float) -> Finding | None:
     if run is None or run.began is None:
         return None
     gain = _index_gains(store).first(node, run.began)
-    if gain is None or abs(gain.ts - ts) > SAME_MOMENT_S or gain.ts - run.began < LATE_QUORUM_S:
+    if gain is None:
+        return None
+    is_first_gain = abs(gain.ts - ts) <= SAME_MOMENT_S
+    if not is_first_gain or gain.ts - run.began < LATE_QUORUM_S:
         return None
     waits = _index_waits(store).between([node], run.began, gain.ts)[:MAX_REPEATS]
     if not waits or waits[0].ts == gain.ts:

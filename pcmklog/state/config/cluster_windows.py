@@ -91,4 +91,5 @@ def compute_token_ms(store: Store, settings: Mapping[str, Row]) -> int:
     if coefficient is None:
         coefficient = int(get_option("totem", "token_coefficient").default)
     nodes = len({path.split(".")[1] for path in settings if path.startswith("nodelist.node[")})
+    # Corosync adds the coefficient for each node beyond the second.
     return token + max(0, nodes - 2) * coefficient

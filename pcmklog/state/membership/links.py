@@ -1,4 +1,9 @@
-"""When the links between two nodes were down, and whether both sides lived to log the loss."""
+"""Find when the network links between two nodes were down, and whether both nodes survived the loss.
+
+A fall is a message that a link went down.  The history of a link has the messages about it from both of its ends.
+`DeadLink` and `LinkChange` describe single knet links, and come from these histories.  `LinkLoss` describes the moment
+at which nodes lost contact.  It comes from signs that other stacks log too, such as a token timeout.
+"""
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
@@ -18,18 +23,18 @@ from pcmklog.state.nodes.absences import Absence, find_absence, read_absences
 from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store, once
 
-OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")  # how the names of their interfaces begin
+OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")  # prefixes of the interfaces of VMs and containers
 DOWN = "knet.link_down"
 MTU_RESET = "knet.mtu_reset"
 UP = ("knet.link_up", MTU_RESET)  # a link that joins may log only the second
 TEARDOWN_S = 10.0  # from the unloading of Corosync's engines to the closing of its links
 CONFIGURED = ("knet.link_configured", "totem.link_configured")
-LINKS_FALL_S = 15.0  # links that fall within less time fall together
+LINKS_FALL_S = 15.0  # links that go down within this time count as failing together
 Pair = frozenset[str]
 
 SIGNS = ("knet.link_down", "totem.token_late", "totem.token_lost", "heartbeat.link_dead")
 STALLS = ("totem.paused", "totem.not_scheduled", "totem.schedule_missed")
-LINK_LOSS_SIGNS_S = 60.0  # in which the signs of one loss follow the first
+LINK_LOSS_SIGNS_S = 60.0  # the signs of one loss follow the first sign within this time
 LINK_LOSS_TO_LEAVE_S = 180.0  # from the first sign to the membership without a node
 ASSUMED_TOKEN_S = 10.0  # the token timeout if it is unknown; CMAN's default, which is the longest
 
@@ -53,26 +58,32 @@ def list_dead_links(store: Store, fall: Event) -> list[DeadLink]:
     if fall.ts is None or fall.node is None or fall.kind != DOWN:
         return []
     pair = _name_ends(store, fall)
-    configured = {one.fields.get("link"): one for one in _read_configured(store).get(fall.node, ()) if one.ts < fall.ts}
+    setups = _read_configured(store).get(fall.node, ())
+    configured = {setup.fields.get("link"): setup for setup in setups if setup.ts < fall.ts}
     histories = _read_histories(store).get(pair, {})
     others = sorted({*histories, *filter(None, configured)} - {fall.fields.get("link", "")})
     found = [find_outage(link, pair, histories.get(link, ()), configured.get(link), fall.ts) for link in others]
-    dead = [one for one in found if one and fall.ts - one.since > LINKS_FALL_S]
+    dead = [outage for outage in found if outage and fall.ts - outage.since > LINKS_FALL_S]
     return dead if len(dead) == len(others) else []
 
 
 @once
 def list_links_left_down(store: Store) -> list[DeadLink]:
     """Return the links that fell and are down when the logs end, while another one between the same nodes is up."""
+    if not store.has(DOWN):
+        return []
     found = []
-    for pair, histories in _read_histories(store).items() if store.has(DOWN) else ():
+    for pair, histories in _read_histories(store).items():
         outages = [find_outage(link, pair, history, None, inf) for link, history in histories.items()]
-        had_been_up = {link for link, history in histories.items() if any(one.kind != DOWN for one in history)}
-        dead = [one for one in outages if one and one.link in had_been_up]
-        if None in outages:
-            left = (one for one in read_absences(store) if one.node in pair and one.rejoined is None)
-            found += dead if not any(left) else []
+        had_been_up = {link for link, history in histories.items() if any(event.kind != DOWN for event in history)}
+        is_any_link_up = None in outages
+        if is_any_link_up and not _has_node_left_for_good(store, pair):
+            found += [outage for outage in outages if outage and outage.link in had_been_up]
     return found
+
+
+def _has_node_left_for_good(store: Store, pair: Pair) -> bool:
+    return any(absence.node in pair and absence.rejoined is None for absence in read_absences(store))
 
 
 def list_fallen_links(store: Store) -> list[DeadLink]:
@@ -104,9 +115,9 @@ def find_outage(
     link: str, pair: Pair, history: Sequence[DatedEvent], setup: DatedEvent | None, at: float
 ) -> DeadLink | None:
     """Return the outage in which a link was at a time, by what either end logged; `setup` is its configuration."""
-    back = next((one.ts for one in history if one.kind != DOWN and one.ts > at), None)
-    before = [one for one in history if one.ts <= at]
-    last_up = max((place for place, one in enumerate(before) if one.kind != DOWN), default=-1)
+    back = next((event.ts for event in history if event.kind != DOWN and event.ts > at), None)
+    before = [event for event in history if event.ts <= at]
+    last_up = max((place for place, event in enumerate(before) if event.kind != DOWN), default=-1)
     if falls := before[last_up + 1 :]:
         return DeadLink(link, pair, falls[0].ts, falls[0].id, back)
     return DeadLink(link, pair, setup.ts, setup.id, back, was_never_up=True) if setup and not before else None
@@ -128,7 +139,7 @@ def _name_hosts(store: Store) -> Mapping[str, str]:
 
 
 def _read_in_order(store: Store, *kinds: str) -> Iterator[DatedEvent]:
-    return (one for one in store.dated_events(*kinds) if one.node and one.fields.get("link"))
+    return (event for event in store.dated_events(*kinds) if event.node and event.fields.get("link"))
 
 
 @once
@@ -172,7 +183,9 @@ class LinkChange(NamedTuple):
 
 def list_link_changes(store: Store) -> Iterator[LinkChange]:
     """Yield the changes of each link in order of time, from its first fall on."""
-    for pair, histories in _read_histories(store).items() if store.has(DOWN) else ():
+    if not store.has(DOWN):
+        return
+    for pair, histories in _read_histories(store).items():
         for link, history in histories.items():
             runs = split_runs(history, lambda last, event: (last.kind == DOWN) == (event.kind == DOWN))
             for before, run, after in zip([[], *runs], runs, [*runs[1:], []], strict=False):
@@ -196,10 +209,10 @@ def _split_falls(lines: Sequence[DatedEvent]) -> list[list[DatedEvent]]:
 
 
 class LinkLoss(NamedTuple):
-    """The first sign of a lost link, which comes at most `delay_s` after the cut; `nodes` are those that logged it.
+    """The first sign that nodes lost contact.  It is logged at most `delay_s` (the token timeout) after the failure.
 
-    `lost` are the nodes that left the membership then.  It `is_explained` if one of them had been shut down, or if a
-    Corosync had stood still.
+    `nodes` logged signs of the loss, and `lost` are the nodes that then left the membership.  The loss `is_explained`
+    if one of the lost nodes had been shut down, or if a Corosync had been paused.
     """
 
     ts: float
@@ -225,58 +238,55 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
     delay_s = token_ms / 1000 if token_ms else ASSUMED_TOKEN_S
     place = bisect_left(times, times[min(places)] - delay_s)
     began = times[place]
-    nodes = {one.node or "" for one in signs[place : bisect_right(times, began + LINK_LOSS_SIGNS_S)]}
+    nodes = {sign.node or "" for sign in signs[place : bisect_right(times, began + LINK_LOSS_SIGNS_S)]}
     absences = _list_absences(store, began)
-    has_stalled = any(are_near(one.ts, began, LINK_LOSS_SIGNS_S) for one in store.events(*STALLS))
-    is_explained = has_stalled or any(one.is_planned and one.left <= began for one in absences)
-    lost = tuple(sorted({one.node for one in absences}))
+    has_stalled = any(are_near(stall.ts, began, LINK_LOSS_SIGNS_S) for stall in store.events(*STALLS))
+    is_explained = has_stalled or any(absence.is_planned and absence.left <= began for absence in absences)
+    lost = tuple(sorted({absence.node for absence in absences}))
     return LinkLoss(began, signs[place].id, delay_s, tuple(sorted(nodes)), lost, is_explained)
 
 
 def find_link_return(store: Store, loss: LinkLoss) -> float | None:
-    """Return when the nodes that were lost first were members again; if none was, when the fallen link came up."""
+    """Return when contact was restored: when the lost nodes had rejoined, or else when the link came up again."""
     fall = store.known({loss.event}).get(loss.event)
     link_up = find_return(store, fall) if fall else None
-    lost = sorted((one for one in _list_absences(store, loss.ts) if not one.is_planned), key=lambda one: one.left)
+    unplanned = (absence for absence in _list_absences(store, loss.ts) if not absence.is_planned)
+    lost = sorted(unplanned, key=lambda absence: absence.left)
     if not lost or (link_up or inf) < lost[0].left - SAME_MOMENT_S:
         return link_up
-    returns = [one.rejoined for one in lost if one.left < (lost[0].rejoined or inf)]
+    # A node that left only after the first one had rejoined belongs to a later loss.
+    returns = [absence.rejoined for absence in lost if absence.left < (lost[0].rejoined or inf)]
     return max(filter(None, returns), default=None) if all(returns) else None
 
 
 def _list_absences(store: Store, began: float) -> list[Absence]:
-    near = (
-        one for one in read_absences(store) if began - LINK_LOSS_SIGNS_S <= one.left <= began + LINK_LOSS_TO_LEAVE_S
-    )
-    return [one for one in near if one.rejoined is None or one.rejoined > began]
+    since, until = began - LINK_LOSS_SIGNS_S, began + LINK_LOSS_TO_LEAVE_S
+    near = (absence for absence in read_absences(store) if since <= absence.left <= until)
+    return [absence for absence in near if absence.rejoined is None or absence.rejoined > began]
 
 
 def find_cut_off(store: Store, node: str, at: float) -> float | None:
     """Return since when a node had been cut off at a time: its peers lost it, and its own token timed out too."""
     absence = find_absence(store, node, at + SAME_MOMENT_S)
-    if (
-        absence is None
-        or absence.lost is None
-        or at - absence.lost > LINK_LOSS_TO_LEAVE_S
-        or (absence.rejoined or at) < at
-    ):
+    if absence is None or absence.lost is None:
+        return None
+    has_rejoined = (absence.rejoined or at) < at
+    if has_rejoined or at - absence.lost > LINK_LOSS_TO_LEAVE_S:
         return None
     signs, times = _list_signs(store)
-    near = signs[
-        bisect_left(times, absence.lost - LINK_LOSS_SIGNS_S) : bisect_right(
-            times, min(at, absence.lost + SAME_MOMENT_S)
-        )
-    ]
-    timeout = next((one for one in reversed(near) if one.node == node and one.kind == "totem.token_lost"), None)
+    since, until = absence.lost - LINK_LOSS_SIGNS_S, min(at, absence.lost + SAME_MOMENT_S)
+    near = signs[bisect_left(times, since) : bisect_right(times, until)]
+    timeout = next((sign for sign in reversed(near) if sign.node == node and sign.kind == "totem.token_lost"), None)
     if timeout is None or timeout.ts is None:
         return None
+    # The contact was lost one token timeout before that message.
     return timeout.ts - (parse_int(timeout.fields.get("ms")) or find_token_ms(store, node) or 0) / 1000
 
 
 @once
 def _list_signs(store: Store) -> tuple[list[DatedEvent], list[float]]:
     signs = [sign for sign in store.dated_events(*SIGNS) if sign.node]
-    return signs, [one.ts for one in signs]
+    return signs, [sign.ts for sign in signs]
 
 
 @once

@@ -34,6 +34,8 @@ PARENTS = ("pacemakerd", "crmd", "heartbeat")  # Other daemons log `process.kill
 REACTIONS = ("child.respawned", "child.respawn_delayed", "pacemakerd.panicked")
 STOPS = ("pacemakerd.stopping", "plugin.stopping", "heartbeat.stopping")
 STARTS = ("pacemakerd.started", "pacemakerd.ready", "corosync.started", "heartbeat.started", "child.forked")
+# The runs (`old`) without a logged end that a new pacemakerd replaced (`new`) while it adopted other daemons.  The
+# parameter is the longest time from the start of that pacemakerd to its fork.
 UNWATCHED_ENDS = Query(
     requires=["life:lost", "life:adopted"],
     sql="""
@@ -275,6 +277,7 @@ def _is_request_to_stop(stop: Event, losses: TimeIndex) -> bool:
 
 
 def _is_in_stop(store: Store, end: DaemonEnd) -> bool:
+    """Return whether a daemon was being stopped anyway when it ended, by systemd or in a shutdown of Pacemaker."""
     if "unit.killing" in end.reporters or ("unit.main_exited" in end.reporters and _has_timed_out(store, end)):
         return True
     # pacemakerd never forces the controller to end, and resources stay active if it crashes during a shutdown.
@@ -299,7 +302,8 @@ def _index_timeouts(store: Store) -> TimeIndex:
 
 def _is_requested(store: Store, end: DaemonEnd) -> bool:
     """Return whether a daemon ended as its parent had asked.  A log can begin after the start of the shutdown."""
-    if end.sign or end.signal not in (None, SIGTERM) or end.status:
+    is_abnormal = end.sign or end.signal not in (None, SIGTERM) or end.status
+    if is_abnormal:
         return False
     if end.is_in_stop or _has_message(store, "child.stopping", end):
         return True

@@ -1,4 +1,4 @@
-"""The faults of daemons that are no ends: a process could not be created, or a daemon did not respond."""
+"""The faults of daemons other than their ends: a process could not be created, or a daemon did not respond."""
 
 from collections.abc import Sequence
 from enum import Enum, auto

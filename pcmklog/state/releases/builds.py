@@ -83,7 +83,7 @@ def can_peers_reload_encryption(store: Store, node: str | None) -> bool:
     """Return whether nothing in the bundle prevents the other nodes from enabling encryption with a reload."""
     if any(file.get("totem.transport") in LEGACY_TRANSPORTS for file in _list_peer_files(store, node)):
         return False
-    releases = (one.release for one in list_releases(store, "corosync") if one.node != node)
+    releases = (known.release for known in list_releases(store, "corosync") if known.node != node)
     return all(map(compatibility.can_reload_encryption, releases))
 
 

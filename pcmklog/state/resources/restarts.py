@@ -38,6 +38,7 @@ FATAL = compile_lazily(
     r"|\b(?:error|crit(?:ical)?|emerg|exception|out of memory)\b.*\b(?:exiting|terminating|aborting)\b",
     re.IGNORECASE,
 )
+"""Errors that end a program, such as "segfault", "uncaught exception" or "error: disk full, exiting"."""
 SURVIVABLE = compile_lazily(r"FATAL:  |(?i:\bno[nt][- ]?fatal|\bPHP Fatal|\bchild\b|\bworker (?:process|pid)|\bretry)")
 """Errors that end only one session, request or child process.  PostgreSQL writes two spaces after the level."""
 FATAL_ERROR, UNTRACKED, NO_ERROR = "unnoticed-error", "untracked-program", "no-fatal-error"
@@ -75,7 +76,7 @@ class ManualRestart(NamedTuple):
 def list_manual_restarts(store: Store) -> list[ManualRestart]:
     """Return the restarts and cleanups for which the cluster's own records show no reason, in order of time."""
     kinds = ("restarts_resource", "restarts_unit", "clears_failures")
-    commands = [one for one in read_administration(store) if is_command_of_kind(one.subject, *kinds)]
+    commands = [command for command in read_administration(store) if is_command_of_kind(command.subject, *kinds)]
     targets = [(command, run) for command in commands for run in _list_targets(store, command)]
     latest = [*dict.fromkeys(command for command, _ in targets)][-MAX_COMMANDS:]
     return [_examine(store, command, run) for command, run in targets if command in latest]
@@ -109,8 +110,8 @@ def _find_resource(store: Store, name: str) -> Resource | None:
 
 def _has_recorded_failure(store: Store, run: Run, command: Activity) -> bool:
     since, until = coalesce(run.since, -inf), command.ts + SLOW_EFFECT_S
-    failures = (one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == (run.resource, run.node))
-    times = [failure.ts for failure in failures]
+    instance = run.resource, run.node
+    times = [failure.ts for failure in find_failures(store) if (strip_instance(failure.rsc), failure.node) == instance]
     times += (death.failed.ts for death in find_unmanaged_deaths(store) if death.resource == run.resource)
     return any(at is None or since <= at <= until for at in times)
 
@@ -120,9 +121,9 @@ def _examine(store: Store, command: Activity, run: Run) -> ManualRestart:
     since = max(_date_start(store, run, unit, command.ts), command.ts - RECENT_ACTIVITY_S)
     programs = _list_own_programs(store, run, unit)
     lines = read_lines(store, run.node, since, command.ts + SLOW_EFFECT_S, skipped_formats=CLUSTER_FORMATS)
-    own = [line for line in lines if line.node == run.node and line.program.lower() in programs]
-    before = [line for line in own if line.ts < command.ts]
-    fatal_error = _find_fatal_error(store, before, own[len(before) :])
+    of_program = [line for line in lines if line.node == run.node and line.program.lower() in programs]
+    before = [line for line in of_program if line.ts < command.ts]
+    fatal_error = _find_fatal_error(store, before, of_program[len(before) :])
     settings = _list_hiding_settings(store, run.node, unit)
     return ManualRestart(command, run.resource, run.node, unit, tuple(before[-MAX_LINES:]), fatal_error, settings)
 
@@ -131,11 +132,11 @@ def _date_start(store: Store, run: Run, unit: str, until: float) -> float:
     """Return when a resource's program was last started.  Earlier lines are those of another process."""
     confirmed: float = coalesce(run.since, -inf)
     steps = index_unit_steps(store).between([run.node], confirmed - SLOW_EFFECT_S, until)
-    own = sorted((step for step in steps if step.unit == unit), key=attrgetter("ts", "id"))
-    if not own or own[-1].kind != "unit.started":
+    of_unit = sorted((step for step in steps if step.unit == unit), key=attrgetter("ts", "id"))
+    if not of_unit or of_unit[-1].kind != "unit.started":
         return confirmed
     # The program can already die while its unit is starting.
-    began: float = own[-2].ts if len(own) > 1 and own[-2].kind == "unit.starting" else own[-1].ts
+    began: float = of_unit[-2].ts if len(of_unit) > 1 and of_unit[-2].kind == "unit.starting" else of_unit[-1].ts
     return began
 
 
@@ -147,8 +148,8 @@ def _list_own_programs(store: Store, run: Run, unit: str) -> Collection[str]:
         *list_programs([config.agent_type] if config else []),
         *list_unit_programs(store, run.node, unit),
     }
-    own = {name.lower() for name in names if not SHARED_PROGRAMS.fullmatch(name)}
-    return own | {name[:COMM_LENGTH] for name in own}
+    specific = {name.lower() for name in names if not SHARED_PROGRAMS.fullmatch(name)}
+    return specific | {name[:COMM_LENGTH] for name in specific}
 
 
 def reports_fatal_error(text: str) -> bool:
@@ -157,7 +158,7 @@ def reports_fatal_error(text: str) -> bool:
 
 
 def _is_fatal(store: Store, line: LogLine) -> bool:
-    """Judge the whole line, because the message lacks a level such as `FATAL`, and `crit` may mean much less."""
+    """Check the raw line, because the parsed message omits a level such as `FATAL`, and `crit` need not be fatal."""
     return any(map(reports_fatal_error, store.raw_lines(line.proof.source, line.proof.line, line.proof.line)))
 
 

@@ -137,7 +137,10 @@ def _distribute_lines(transitions: Sequence[Transition], lines: Sequence[Control
 
 
 def _list_operations(move: Move) -> tuple[list[Operation], list[Operation]]:
-    """Return the operations that may prepare an action, and those of which any one completes it."""
+    """Return the operations that may prepare an action, and those of which any one completes it.
+
+    For example, a move is prepared by a stop on its source, and completed by a start or `migrate_from` on its target.
+    """
     final_tasks = FINAL_TASKS.get(move.action, ("start", "migrate_from"))
     final = [Operation(move.resource, task, move.target or move.source) for task in final_tasks]
     tasks = ("demote", "migrate_to", "stop") if move.source and move.action != "demote" else ()
@@ -146,7 +149,10 @@ def _list_operations(move: Move) -> tuple[list[Operation], list[Operation]]:
 
 
 class _Judge:
-    """Gives each result of an operation to one transition, and judges the actions by these results."""
+    """Assigns each result of an operation to one transition, and judges the actions by these results.
+
+    Throughout the class, `index` is the position of a transition in `executions`.
+    """
 
     def __init__(self, executions: Sequence[Execution], results: Results) -> None:
         self._executions, self._results = executions, results
@@ -230,5 +236,6 @@ class _Judge:
         if all(self._was_skipped(index, operation) for operation in final):
             return ActionResult("skipped", last)
         execution = self._executions[index]
-        is_planned_again = self._find_next_plan(index, move.resource) == execution.next_at < inf
+        next_plan = self._find_next_plan(index, move.resource)
+        is_planned_again = next_plan < inf and next_plan == execution.next_at
         return ActionResult("planned again" if is_planned_again else "unknown", last)

@@ -15,6 +15,7 @@ from pcmklog.store import Store
 
 def list_untried(store: Store) -> set[str]:
     """Return the resources that have never run, while others do run."""
+    # Where the final place of a resource is known, it overrides what status output showed.
     shown = {fact.name: fact.state == "started" for fact in list_status_facts(store) if fact.subject == "resource"}
     is_up = shown | {name: bool(place.nodes) for name, place in find_places(store).items() if place.state != "unknown"}
     if not any(is_up.values()):
@@ -33,7 +34,9 @@ def is_deleted(store: Store, resources: Iterable[str], since: float | None) -> b
     if since is None or then is None or last is None or (last.ts or -inf) <= since:
         return False
     before, after, names = load_cib(store, then.source), load_cib(store, last.source), {*map(strip_instance, resources)}
-    return bool(before and after and names <= before.resources.keys() and names.isdisjoint(after.resources))
+    if not before or not after:
+        return False
+    return names <= before.resources.keys() and names.isdisjoint(after.resources)
 
 
 def is_setup(store: Store, change: Change) -> bool:

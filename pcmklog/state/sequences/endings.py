@@ -1,12 +1,16 @@
 """Correct how daemon runs ended, where that shows only when the whole log is known.
 
-When clients say that they lost Corosync, either Corosync died, or (with the plugin's `ver: 1` and Pacemaker 1.1.7)
-pacemakerd did and took their connections with it.  What Corosync logs afterwards tells which.  And an end that was not
-logged is no fault when the log of that time is not in the bundle.
+A run is the life of one daemon process.  Its `how` is "running" if the logs show no end, and "lost" if the process must
+be gone although no end was logged.  `MCP` is the role of pacemakerd, and `MESSAGING` that of Corosync or Heartbeat.
 
-A daemon of Pacemaker exits when it loses Corosync or the CIB manager.  Its parent often dies of the same cause, so the
-daemon's own last message is the only witness.  Such a message counts only if the process logged nothing soon
-afterwards.  Finally, an orderly stop is not logged if the system log had stopped just before it.
+- `correct_endings` handles clients that report the loss of Corosync.  Either Corosync died, or (with the plugin's
+  `ver: 1` and Pacemaker 1.1.7) pacemakerd died and took their connections with it.  If Corosync keeps logging, it was
+  pacemakerd.  The function also takes back a "lost" if the log of that time is not in the bundle.
+- `end_failed_start` ends a pacemakerd whose unit failed just after its start.
+- `end_by_last_words` handles a Pacemaker daemon that exits because it lost Corosync or the CIB manager.  Its parent
+  often dies of the same cause, so the daemon's own last message is the only evidence.  It counts only if the
+  process logged nothing soon afterwards.
+- `end_unlogged_stops` handles an orderly stop that was not logged because the system log had stopped just before it.
 """
 
 import re
@@ -49,7 +53,11 @@ def correct_endings(runs: Sequence[DaemonRun], events: Sequence[DatedEvent], gap
         if run.how != "lost":
             continue
         boot = by_id.get(run.events.get("ended", -1))
-        if is_in_gap(run.ended, boot.ts, gaps) if boot else any(_may_end_in_gap(run, runs, gap) for gap in gaps):
+        if boot:
+            may_end_in_gap = is_in_gap(run.ended, boot.ts, gaps)
+        else:
+            may_end_in_gap = any(_may_end_in_gap(run, runs, gap) for gap in gaps)
+        if may_end_in_gap:
             run.how, run.ended = "running", None
             run.events.pop("ended", None)
     for run in runs:
@@ -141,10 +149,13 @@ def _end_messaging(run: DaemonRun, runs: Sequence[DaemonRun], log: _MessagingLog
 
 
 def _end_mcp(runs: Sequence[DaemonRun], event: DatedEvent) -> None:
+    """End the pacemakerd that fell silent when the clients lost a Corosync that kept running."""
     for run in runs:
         if run.role != MCP or run.stopping is not None or run.how not in ("running", "lost", "unknown"):
             continue
-        if (run.began is None or run.began < event.ts) and (run.last is None or run.last <= event.ts + ROUNDING_S):
+        had_begun = run.began is None or run.began < event.ts
+        is_silent_afterwards = run.last is None or run.last <= event.ts + ROUNDING_S
+        if had_begun and is_silent_afterwards:
             run.end(event, "killed", sign=EndSign.CLIENTS)
 
 
@@ -159,11 +170,12 @@ def end_by_last_words(store: Store, node: str, runs: Sequence[DaemonRun], events
     for run in runs:
         if run.role != MCP and run.role not in daemons.PACEMAKER_CHILDREN:
             continue
-        is_overtaken = run.how == "stopped" and run.parent in collapsed and run.signal is None
-        if is_overtaken and run.status is not None:  # the parent has reported the end
+        # If pacemakerd shut down because it had lost Corosync, a child that seems to have stopped may have failed.
+        may_have_failed = run.how == "stopped" and run.parent in collapsed and run.signal is None
+        if may_have_failed and run.status is not None:  # the parent has reported the end
             if run.status or any(event.kind in FAILURES for event in _list_last_words(run, messages)):
                 run.how = "exited"
-        elif is_overtaken or (run.how in ("running", "lost") and not _is_continued(run, last_of_role.get(run.role))):
+        elif may_have_failed or (run.how in ("running", "lost") and not _is_continued(run, last_of_role.get(run.role))):
             _end_run(run, _list_last_words(run, messages))
 
 
@@ -193,10 +205,10 @@ def _list_last_words(run: DaemonRun, messages: TimeIndex) -> list[Event]:
         return []
     since = max(run.last - DYING_S, coalesce(run.began, -inf))
     recent = (row.event for row in messages.between([run.role], since, run.last))
-    own = [event for event in recent if event.pid is None or run.pid in (None, event.pid)]
+    of_process = [event for event in recent if event.pid is None or run.pid in (None, event.pid)]
     if run.role == MCP:  # it survives the other failures
-        return [event for event in own if event.kind == MESSAGING_LOST]
-    return own
+        return [event for event in of_process if event.kind == MESSAGING_LOST]
+    return of_process
 
 
 def _end_run(run: DaemonRun, words: Sequence[Event]) -> None:
@@ -220,13 +232,14 @@ def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
     ends = _index_pacemaker_stops(runs)
     for run in lost:
         mcp = None if run.ended is None else ends.first(run.node, run.ended - NEXT_UNIT_S, run.ended + NEXT_UNIT_S)
-        if not (mcp := mcp or _find_last_stop(run, starts, ends)):
+        mcp = mcp or _find_last_stop(run, starts, ends)
+        if not mcp:
             continue
         if sign := _find_stop_sign(store, run, mcp):
             run.how, run.ended, run.events["ended"] = "stopped", max(run.ended or mcp.ts, mcp.ts, sign.ts), sign.id
-    mended = {run.id for run in lost if run.how == "stopped"}
+    corrected = {run.id for run in lost if run.how == "stopped"}
     for run in runs:
-        if run.replaced in mended:
+        if run.replaced in corrected:
             run.replaced = None
 
 
@@ -263,17 +276,17 @@ def _find_last_stop(run: DaemonRun, starts: TimeIndex, ends: TimeIndex) -> Row |
 
 
 def _refine_whole_seconds(runs: Sequence[DaemonRun]) -> None:
-    """Put a stop of Corosync that is logged in whole seconds after a clean end of Pacemaker in that second."""
-    harmed = {run.parent for run in runs if run.how != "stopped" or run.status}
-    clean = (run for run in runs if run.role == MCP and run.how == "stopped" and run.id not in harmed)
+    """Put a stop of Corosync that is logged in whole seconds after a clean end of Pacemaker in that second.
+
+    For example, if pacemakerd ended at 10:00:05.7, a stop of Corosync at 10:00:05 is moved to 10:00:05.7.
+    """
+    with_failed_child = {run.parent for run in runs if run.how != "stopped" or run.status}
+    clean = (run for run in runs if run.role == MCP and run.how == "stopped" and run.id not in with_failed_child)
     ends = {(run.node, run.ended // 1): run.ended for run in clean if run.ended and run.stopping and not run.status}
     for run in runs:
-        if (
-            run.role == MESSAGING
-            and run.how == "stopped"
-            and run.stopping
-            and (end := ends.get((run.node, run.stopping)))
-        ):
+        if run.role != MESSAGING or run.how != "stopped" or not run.stopping:
+            continue
+        if end := ends.get((run.node, run.stopping)):  # only a time without a fraction matches a key
             run.stopping, run.ended = end, max(run.ended or end, end)
 
 

@@ -1,4 +1,12 @@
-"""Decide which startups and shutdowns went well, and choose those to compare a failed one with."""
+"""Decide which startups and shutdowns (sequences) went well, and choose those to compare a failed one with.
+
+A sequence is good if it was completed without a fault (`is_good`).  Three uses need only a part of a sequence, and
+therefore accept more:
+
+- `choose_comparisons` compares steps.  It accepts a sequence whose log ends early, but after more steps.
+- `list_good_sequences` supplies the messages that are usual.  It accepts a start of Corosync without Pacemaker.
+- `list_good_corosync_starts` is about the network at startup.  It ignores what happened to Pacemaker.
+"""
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from itertools import islice, pairwise
@@ -15,7 +23,8 @@ from pcmklog.state.sequences.start_failure import COROSYNC
 from pcmklog.store import Store, once
 
 MAX_COMPARED = 5
-GOOD_STARTUP_S = 3.0  # for which the daemons of a good startup outlive it
+EARLIER_ON_NODE, ON_PEER, LATER_ON_NODE = range(3)  # where a comparison comes from, the best first
+GOOD_STARTUP_S = 3.0  # the daemons must keep running for this long after a startup
 FAILED_CHANGES = """
 stage = 'result' and task in ('start', 'stop', 'promote', 'demote') and result not in ('ok', 'cancelled', 'pending')
 """
@@ -40,7 +49,7 @@ def is_good(store: Store, sequence: SequenceRecord) -> bool:
 
 
 class Comparisons(NamedTuple):
-    """The sequences that stand next to a faulty one.
+    """The sequences that a report shows next to a faulty one.
 
     `good` has the best comparison first, and then the node's next good sequence.  Only if none went well, `fallback` is
     one that got further.  `attempts` are the node's other failed starts just before and after.
@@ -54,30 +63,30 @@ class Comparisons(NamedTuple):
 def choose_comparisons(
     store: Store,
     sequence: SequenceRecord,
-    marked: Collection[int] = (),
+    faulty_ids: Collection[int] = (),
     peers: Collection[str] | None = None,
-    is_preferred: Callable[[SequenceRecord], bool] = bool,
+    is_preferred: Callable[[SequenceRecord], bool] | None = None,
 ) -> Comparisons:
-    """Return the sequences to compare one with, of its own node or of one of `peers` (default: any).
+    """Return the sequences to compare a sequence with.  They are from its node or from `peers` (default: any node).
 
-    `marked` are the ids of the sequences that findings show to be faulty.  Among the first few good sequences, one
-    that `is_preferred` is the best.
+    `faulty_ids` are the sequences that findings show to be faulty.  The best comparison is the first good sequence in
+    the order of `_Rank`, unless `is_preferred` accepts another of the first `MAX_COMPARED`.
     """
     others = [other for other in list_sequences(store) if _is_comparable(other, sequence, peers)]
     ranked = sorted(others, key=lambda other: _rank_comparison(other, sequence))
 
     def has_gone_well(other: SequenceRecord) -> bool:
         is_far_enough = other.outcome == "complete" or (other.outcome == "cut off" and _has_more_steps(other, sequence))
-        return is_far_enough and other.id not in marked and not has_faults(store, other)
+        return is_far_enough and other.id not in faulty_ids and not has_faults(store, other)
 
-    own = [other for other in others if other.node == sequence.node]
-    attempts = _list_attempts(sequence, own)
+    of_node = [other for other in others if other.node == sequence.node]
+    attempts = _list_attempts(sequence, of_node)
     candidates = [*islice(filter(has_gone_well, ranked), MAX_COMPARED)]
     if not candidates:
-        further = (other for other in ranked if other not in attempts and _got_further(other, sequence, marked))
+        further = (other for other in ranked if other not in attempts and _got_further(other, sequence, faulty_ids))
         return Comparisons((), next(further, None), attempts)
-    best = next(filter(is_preferred, candidates), candidates[0])
-    later = (other for other in own if other.began > sequence.began and sequence.layers in other.layers)
+    best = next(filter(is_preferred, candidates), candidates[0]) if is_preferred else candidates[0]
+    later = (other for other in of_node if other.began > sequence.began and _covers_layers(other, sequence))
     following = next(filter(has_gone_well, later), best)
     return Comparisons([best] if following == best else [best, following], None, attempts)
 
@@ -88,16 +97,35 @@ def _is_comparable(other: SequenceRecord, sequence: SequenceRecord, peers: Colle
     return other.id != sequence.id and other.kind == sequence.kind and runs_same_daemons and is_in_cluster
 
 
-def _rank_comparison(other: SequenceRecord, sequence: SequenceRecord) -> tuple[bool, bool, bool, bool, float]:
-    """Prefer a complete sequence with all layers: an earlier one of the same node, or else one of another node."""
-    is_whole = other.has_pacemaker and sequence.layers in other.layers
-    is_own = other.node == sequence.node
-    is_own_earlier = is_own and other.began < sequence.began
-    return other.outcome != "complete", not is_whole, not is_own_earlier, is_own, abs(other.began - sequence.began)
+def _covers_layers(other: SequenceRecord, sequence: SequenceRecord) -> bool:
+    """Return whether `other` has all layers of a sequence.  They are a text: "messaging+pacemaker" has "pacemaker"."""
+    return sequence.layers in other.layers
 
 
-def _got_further(other: SequenceRecord, sequence: SequenceRecord, marked: Collection[int]) -> bool:
-    if other.outcome == "complete" and (other.id not in marked or sequence.outcome != "complete"):
+class _Rank(NamedTuple):
+    """What makes a sequence a worse comparison, the most important first.  The lowest rank is the best."""
+
+    is_incomplete: bool
+    lacks_layer: bool
+    origin: int  # `EARLIER_ON_NODE`, `ON_PEER` or `LATER_ON_NODE`
+    distance_s: float
+
+
+def _rank_comparison(other: SequenceRecord, sequence: SequenceRecord) -> _Rank:
+    origin = ON_PEER
+    if other.node == sequence.node:
+        origin = EARLIER_ON_NODE if other.began < sequence.began else LATER_ON_NODE
+    return _Rank(
+        is_incomplete=other.outcome != "complete",
+        lacks_layer=not (other.has_pacemaker and _covers_layers(other, sequence)),
+        origin=origin,
+        distance_s=abs(other.began - sequence.began),
+    )
+
+
+def _got_further(other: SequenceRecord, sequence: SequenceRecord, faulty_ids: Collection[int]) -> bool:
+    """Return whether `other` did better than a sequence.  If both were completed, no finding may be about `other`."""
+    if other.outcome == "complete" and (other.id not in faulty_ids or sequence.outcome != "complete"):
         return True
     return sequence.outcome != "complete" and _has_more_steps(other, sequence)
 
@@ -106,12 +134,12 @@ def _has_more_steps(other: SequenceRecord, sequence: SequenceRecord) -> bool:
     return len({step.step for step in other.steps}) > len({step.step for step in sequence.steps})
 
 
-def _list_attempts(sequence: SequenceRecord, own: Sequence[SequenceRecord]) -> list[SequenceRecord]:
+def _list_attempts(sequence: SequenceRecord, of_node: Sequence[SequenceRecord]) -> list[SequenceRecord]:
     """Return the failed startups that directly precede and follow a failed one, given the others of its node."""
     if sequence.kind != "startup" or sequence.outcome not in BAD_OUTCOMES:
         return []
-    earlier = [other for other in reversed(own) if other.began <= sequence.began]
-    later = [other for other in own if other.began > sequence.began]
+    earlier = [other for other in reversed(of_node) if other.began <= sequence.began]
+    later = [other for other in of_node if other.began > sequence.began]
     attempts = []
     for neighbours in (earlier, later):
         for nearer, other in pairwise([sequence, *neighbours]):
@@ -155,7 +183,7 @@ def index_daemon_ends(store: Store) -> TimeIndex:
 
 
 def list_good_corosync_starts(store: Store, node: str) -> Iterator[tuple[str, float, float]]:
-    """Yield the node, the begin and the time of readiness of each start of Corosync that had its address at once."""
+    """Yield the node, the start time and the ready time of each start of Corosync whose interface was up at once."""
     down = TimeIndex(store.events("totem.interface_down", node=node))
     for startup in list_sequences(store):
         run = map_runs(store).get(startup.messaging)

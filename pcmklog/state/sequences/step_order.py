@@ -73,11 +73,11 @@ def order_steps(
 
 def _follow_own_log(steps: list[ObservedStep], daemon: str, files: Sequence[Mapping[int, int]]) -> list[ObservedStep]:
     """Return the steps with those of a daemon in the order of a file that has them all, if a lag can explain that."""
-    own = [step for step in steps if step.daemon == daemon]
-    positions = next((file for file in files if all(step.event in file for step in own)), None)
+    of_daemon = [step for step in steps if step.daemon == daemon]
+    positions = next((file for file in files if all(step.event in file for step in of_daemon)), None)
     if positions is None:
         return steps
-    in_order = iter(sorted(own, key=lambda step: positions[step.event]))
+    in_order = iter(sorted(of_daemon, key=lambda step: positions[step.event]))
     reordered = [next(in_order) if step.daemon == daemon else step for step in steps]
     return reordered if _is_possible(reordered, {step.event: step.ts + ROUNDING_S for step in steps}) else steps
 
@@ -93,7 +93,10 @@ def _is_possible(steps: Sequence[ObservedStep], ends: Mapping[int, float]) -> bo
 
 
 def _move_behind(steps: Sequence[ObservedStep], first: str, then: str) -> list[ObservedStep] | None:
-    """Return the steps with `then`, and what its daemon did next, behind `first`; None if there is nothing to move."""
+    """Move the step `then` and the next steps of its daemon behind the step `first`.  Return None if nothing moves.
+
+    For example, with the daemons A and B, `then` A1 and `first` B2, the order A1 B1 A2 B2 becomes B1 B2 A1 A2.
+    """
     names = [step.step for step in steps]
     if first not in names or then not in names:
         return None

@@ -1,4 +1,9 @@
-"""The runs of the cluster's daemons on a node, with their starts, pauses and ends."""
+"""Turn the runs of the cluster's daemons on a node into phases for the charts: starts, running, pauses and ends.
+
+The logs often lack the start or the end of a run.  A `Life` is a run with both times filled in, as far as the logs
+support them.  `list_daemon_phases` returns the phases of one daemon, and `list_pacemaker_phases` those of all of
+Pacemaker's daemons together.
+"""
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
@@ -21,8 +26,9 @@ from pcmklog.timeline.phases.model import Frame, Phase, SpanIndex
 MAIN_ROLES = (MCP, "controller", "remote")  # Pacemaker runs while one of these does
 FAULTS = ("killed", "exited", "failed", "refused")
 ENDS = ("daemon-killed", "daemon-exited", "daemon-failed", "daemon-vanished", "start-failed")
-MIN_LOOP, SHORT_RUN_S = 5, 30.0  # so many runs that each failed within this time are one phase
-JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
+SHORT_RUN_S = 30.0  # a run that fails within this time is a short failure
+MIN_LOOP = 5  # this many short failures in a row are shown as one phase
+JOINED, STOPPED = "joined", "Pacemaker stopped"  # the steps that complete a startup and a shutdown
 
 
 class Life(NamedTuple):
@@ -146,7 +152,8 @@ def list_daemon_phases(store: Store, lives: Sequence[Life]) -> Iterator[Phase]:
             single += series
     yield from _list_attempts(single)
     yield from _list_running(store, single)
-    yield from filter(None, (phase for life in single for phase in (_find_start(store, life), _find_stop(store, life))))
+    for life in single:
+        yield from filter(None, (_find_start(store, life), _find_stop(store, life)))
     yield from filter(None, map(_classify_end, single))
     yield from (_join_loop(loop, single) for loop in loops)
 
@@ -226,7 +233,8 @@ def list_pacemaker_phases(store: Store, node: str, lives: Sequence[Life], frame:
     yield from _list_attempts(parents)
     main = [life for life in started if life.run.role in MAIN_ROLES] or started
     yield from _list_running(store, reversed(main))  # so the line of the oldest daemon is cited
-    for sequence in index_sequences(store).select(node, frame) if started else ():
+    sequences = index_sequences(store).select(node, frame) if started else []
+    for sequence in sequences:
         if sequence.has_pacemaker and sequence.steps:
             phase = _find_startup(store, sequence) if sequence.kind == "startup" else _find_shutdown(sequence)
             # The steps give the times only roughly.

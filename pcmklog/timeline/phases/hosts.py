@@ -26,9 +26,10 @@ LAST_EVENT = "select max(id) as id from event where node = ? and ts = ?"
 
 
 def list_host_phases(store: Store, node: str, frame: Frame, resets: Sequence[Frame]) -> Iterator[Phase]:
-    """Yield the phases of a host.  `resets` are the times from its last message to a boot that findings show.
+    """Yield the phases of a host in layers.  Where two phases overlap, the later one replaces the earlier one.
 
-    A phase with or without messages has no line yet, because later phases can split it.  See `cite_host`.
+    `resets` are the unclean ends that findings show, each from the host's last message to its boot.  The phases
+    "running" and "no-messages" get no evidence here, because later layers can split them.  `cite_host` finds it.
     """
     boots = _list_boots(store, node, frame)
     resets = [_end_with_boot(reset, boots) for reset in resets]
@@ -51,7 +52,8 @@ def cite_host(store: Store, node: str, frame: Frame, *, is_running: bool) -> int
     if is_running and (event := cite_any_daemon(store, node, frame)):
         return event
     times = load_event_times(store)[node]
-    at = times.last(before=(frame.until if is_running else frame.since) + REPORT_RESOLUTION_S / 2) or times.first()
+    limit = frame.until if is_running else frame.since
+    at = times.last(before=limit + REPORT_RESOLUTION_S / 2) or times.first()
     row = store.one(LAST_EVENT, node, at) if at is not None else None
     return row.id if row else None
 
@@ -113,10 +115,12 @@ def _list_boots(store: Store, node: str, frame: Frame) -> list[Phase]:
 
 def _spans_shutdown(store: Store, node: str, boot: Frame) -> bool:
     """Return whether the duration that systemd logged cannot be that of this boot, as in a container."""
-    return any(
-        shutdown.began < boot.since + ROUNDING_S < shutdown.until - QUICK_REBOOT_S < boot.until
-        for shutdown in list_host_shutdowns(store, node)
-    )
+    for shutdown in list_host_shutdowns(store, node):
+        shortly_before_end = shutdown.until - QUICK_REBOOT_S
+        begins_in_shutdown = shutdown.began < boot.since + ROUNDING_S < shortly_before_end
+        if begins_in_shutdown and shortly_before_end < boot.until:
+            return True
+    return False
 
 
 def _list_shutdown(store: Store, shutdown: HostShutdown, boots: Sequence[Phase]) -> Iterator[Phase]:

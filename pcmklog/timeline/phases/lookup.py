@@ -44,7 +44,12 @@ def _index_by_node(store: Store) -> SpanIndex[tuple[int, Entry, str | None]]:
     for place, entry in enumerate(read_timeline(store)):
         nodes = {entry.node, *entry.details.nodes} if entry.kind in QUORUM_CHANGES else {entry.node}
         placed += [(place, entry, node) for node in nodes]
-    return SpanIndex(placed, lambda item: ((item[1].kind, item[2]), item[1].ts, item[1].ts))
+    return SpanIndex(placed, _locate_entry)
+
+
+def _locate_entry(item: tuple[int, Entry, str | None]) -> tuple[tuple[str, str | None], float, float]:
+    _, entry, node = item
+    return (entry.kind, node), entry.ts, entry.ts
 
 
 def list_nodes(store: Store) -> list[str]:

@@ -49,7 +49,7 @@ class Phase(NamedTuple):
 
 
 class SpanIndex[Item]:
-    """Items by a key and by the time range that they last."""
+    """Finds the items of a key that overlap a time range.  `locate` returns the key, start and end of an item."""
 
     def __init__(self, items: Iterable[Item], locate: Callable[[Item], tuple[Hashable, float, float]]) -> None:
         self._spans: dict[Hashable, list[tuple[float, float, Item]]] = defaultdict(list)
@@ -58,6 +58,7 @@ class SpanIndex[Item]:
             self._spans[key].append((began, ended, item))
         for spans in self._spans.values():
             spans.sort(key=itemgetter(0))
+        # The latest end among the spans up to each position.  Unlike the ends themselves, it can be bisected.
         self._reach = {key: [*accumulate((span[1] for span in spans), max)] for key, spans in self._spans.items()}
 
     def select(self, key: Hashable, frame: Frame) -> list[Item]:

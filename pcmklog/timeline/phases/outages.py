@@ -53,7 +53,7 @@ class Downtime(NamedTuple):
 
     @property
     def was_cut_off(self) -> bool:
-        """Whether the service first ran on, on a node that had lost contact with the others."""
+        """Whether the service at first kept running on a node that had lost contact with the others."""
         return was_cut_off(self.outage)
 
 
@@ -114,9 +114,12 @@ def _index_downtimes(store: Store) -> SpanIndex[tuple[str, Downtime]]:
         down = _find_entry(entries, (outage.service, "down"), outage.began, outage.began_proof)
         up = _find_entry(entries, (outage.service, "up"), outage.ended, outage.ended_proof)
         pairs += [(resource, Downtime(outage, down, up)) for resource in outage.resources]
-    return SpanIndex(
-        pairs, lambda pair: (pair[0], coalesce(pair[1].outage.earliest, pair[1].began), coalesce(pair[1].ended, inf))
-    )
+    return SpanIndex(pairs, _locate_downtime)
+
+
+def _locate_downtime(pair: tuple[str, Downtime]) -> tuple[str, float, float]:
+    resource, downtime = pair
+    return resource, coalesce(downtime.outage.earliest, downtime.began), coalesce(downtime.ended, inf)
 
 
 def _find_entry(entries: SpanIndex[Entry], key: tuple[str, str], at: float | None, proof: Proof | None) -> Entry | None:

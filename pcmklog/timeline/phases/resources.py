@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
+from typing import NamedTuple
 
 from pcmklog.common.windows import JOB_SEARCH_S, SAME_MOMENT_S, SAME_RESULT_S
 from pcmklog.database.near import TimeIndex
@@ -24,6 +25,21 @@ from pcmklog.timeline.phases.model import Frame, Phase, SpanIndex
 FAILURES = ("operation-failed", "monitor-failed")
 
 
+class _DatedRun(NamedTuple):
+    """A run with the time range for which the logs show it, even if its start or its end is not logged."""
+
+    run: Run
+    since: float
+    until: float
+
+
+class _DatedOperation(NamedTuple):
+    """An operation with its end.  If it has no result, `until` is the last time at which one could have been logged."""
+
+    span: OperationSpan
+    until: float
+
+
 def list_runs_of(store: Store, node: str, resource: str, frame: Frame, role: str = "started") -> Iterator[Phase]:
     """Yield the times in which a resource had a role on a node, as far as a line shows them."""
     for run, since, until in _index_runs(store).select((resource, node, role), frame):
@@ -36,19 +52,23 @@ def list_runs_of(store: Store, node: str, resource: str, frame: Frame, role: str
 
 
 @once
-def _index_runs(store: Store) -> SpanIndex[tuple[Run, float, float]]:
-    """Return each run with the time for which the logs show it."""
-    dated, ends = [], dict[tuple[str, str, str], float]()
+def _index_runs(store: Store) -> SpanIndex[_DatedRun]:
+    """Return the runs by resource, node and role."""
+    dated = []
+    ends: dict[tuple[str, str, str], float] = {}  # a run cannot begin before the previous one has ended
     for run in list_runs(store):
         key = run.resource, run.node, run.role
         since = max(_find_first_sign(store, run), ends.get(key, -inf)) if run.since is None else run.since
         ends[key] = coalesce(run.until, find_extent(store).until)
-        dated.append((run, since, ends[key]))
-    return SpanIndex(dated, lambda item: ((item[0].resource, item[0].node, item[0].role), item[1], item[2]))
+        dated.append(_DatedRun(run, since, ends[key]))
+    return SpanIndex(dated, lambda item: ((item.run.resource, item.run.node, item.run.role), item.since, item.until))
 
 
 def _find_first_sign(store: Store, run: Run) -> float:
-    """Return since when a resource ran whose start is not logged.  A probe shows only the moment."""
+    """Return since when a resource ran whose start is not logged.
+
+    That is the beginning of the node's log.  After a startup or an outage, it is only when the resource was first seen.
+    """
     logged = find_logged(store, run.node, run.first_seen)
     earlier = Frame(logged.since, run.first_seen)
     outages = (row for row in _index_outages(store).select(run.resource, earlier) if row.began < run.first_seen)
@@ -125,15 +145,15 @@ def _index_operations_by_node(store: Store) -> SpanIndex[OperationSpan]:
 
 
 @once
-def _index_operations(store: Store) -> SpanIndex[tuple[OperationSpan, float]]:
-    """Return the operations by resource and node, each with the time until which a missing result is known to lack."""
+def _index_operations(store: Store) -> SpanIndex[_DatedOperation]:
+    """Return the operations by resource and node.  An operation without a result lasts at most until the next one."""
     following: dict[tuple[str, str], float] = {}
     found = []
     for span in sorted(list_notable_operations(store), key=lambda span: -span.first):
         until = span.ended or min(following.get((span.name, span.node), inf), _find_last_chance(store, span))
         following[span.name, span.node] = span.first
-        found.append((span, until))
-    return SpanIndex(reversed(found), lambda pair: ((pair[0].name, pair[0].node), pair[0].first, pair[1]))
+        found.append(_DatedOperation(span, until))
+    return SpanIndex(reversed(found), lambda item: ((item.span.name, item.span.node), item.span.first, item.until))
 
 
 def _find_last_chance(store: Store, span: OperationSpan) -> float:

@@ -1,4 +1,8 @@
-"""The jobs that ran on the nodes in a time range: those of cron and anacron, and systemd's one-shot units."""
+"""Find the scheduled jobs that ran on the nodes in a time range.
+
+There are two sources.  `parse_cron_runs` pairs the lines in which cron, anacron and run-parts log the start and the end
+of a job.  `list_unit_runs` finds the systemd units that a timer starts, or that run once and exit (one-shot units).
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
@@ -19,9 +23,9 @@ from pcmklog.store import Query, Store, once
 
 __all__ = ["JobRun", "read_job_runs"]
 
-JOB_MARGIN_S = 7200.0  # around the range, in which the begins and ends of its jobs are sought
-MARGIN_CHUNKS = 4  # of each file on either side
-ASSUMED_RUN_S = 600.0  # so long a job without a known end counts as running
+JOB_MARGIN_S = 7200.0  # the starts and ends of jobs are searched this far before and after the time range
+MARGIN_CHUNKS = 4  # at most this many chunks of each log file are read in each margin
+ASSUMED_RUN_S = 600.0  # a job without a known end counts as running for this long
 MIN_REPEAT_S = 2.0  # a unit that starts again sooner is a dependency of several other units
 CACHED_RANGES = 256
 TIMERS = Query(
@@ -41,6 +45,7 @@ where kind in ('kernel.booted', 'syslog.started', 'corosync.started') or kind = 
 _index_boots = index_by_time(BOOTS)
 
 MARKS = (b") CMD", b") END (", b"(cron:session)", b"(crond:session)", b"anacron[", b"run-parts")
+"""Only the lines with one of these texts are matched against `PATTERNS`.  There are example lines above `_Step`."""
 PROGRAM = r"(?i:crond?)(?:\[(?P<pid>\d{1,9})\])?: +"
 PATTERNS = {
     "cron": compile_lazily(
@@ -57,7 +62,7 @@ PATTERNS = {
         r"(?:(?P<begins>starting)|finished) (?P<name>\S+)$"
     ),
 }
-MAX_OVERLAPPING = 16  # runs of one job
+MAX_OVERLAPPING = 16  # limits the unfinished runs of one job that are remembered
 
 
 def read_job_runs(store: Store, since: float, until: float) -> list[JobRun]:
@@ -72,7 +77,7 @@ def read_job_runs(store: Store, since: float, until: float) -> list[JobRun]:
 
 @once
 def _get_answers(_store: Store) -> dict[tuple[float, float], list[JobRun]]:
-    """Return the latest answers by their range: each of many like failures asks about the times of all."""
+    """Return the cache of runs by time range.  Each of many similar failures asks about the times of all of them."""
     return {}
 
 
@@ -87,22 +92,22 @@ def _read_cron_runs(store: Store, since: float, until: float) -> Iterator[JobRun
     chunks = [
         *select_system_chunks(store, since - JOB_MARGIN_S, since, most=MARGIN_CHUNKS),
         *select_system_chunks(store, since, until),
-        *(chunk for own in later.values() for chunk in own[:MARGIN_CHUNKS]),
+        *(chunk for of_file in later.values() for chunk in of_file[:MARGIN_CHUNKS]),
     ]
     hits = find_in_system_logs(store, [*{chunk.place: chunk for chunk in chunks}.values()], MARKS)
-    for node, own in group_rows(
-        (hit for hit in hits if since - JOB_MARGIN_S <= hit.ts <= until + JOB_MARGIN_S), "node"
-    ).items():
-        yield from parse_cron_runs(node, own) if node else ()
+    in_range = (hit for hit in hits if since - JOB_MARGIN_S <= hit.ts <= until + JOB_MARGIN_S)
+    for node, of_node in group_rows(in_range, "node").items():
+        if node:
+            yield from parse_cron_runs(node, of_node)
 
 
 def _read_unit_runs(store: Store, since: float, until: float) -> Iterator[JobRun]:
     changes = read_unit_changes(store, None, since, until)
     resources = {unit for units in map_units(store).values() for unit in units} if changes else set()
-    for (node, name), own in group_rows(changes, "node", "name").items():
+    for (node, name), of_unit in group_rows(changes, "node", "name").items():
         if name not in resources:
             has_booted = _index_boots(store).has(node, since, until)
-            yield from list_unit_runs(own, _list_timed_units(store), has_booted=has_booted)
+            yield from list_unit_runs(of_unit, _list_timed_units(store), has_booted=has_booted)
 
 
 def list_unit_runs(changes: Sequence[UnitChange], timed: Container[str], *, has_booted: bool) -> list[JobRun]:
@@ -155,7 +160,7 @@ def _list_timed_units(store: Store) -> frozenset[str]:
 
 
 class _Step(NamedTuple):
-    """The begin or end of a job or session; `topic` is a key of `PATTERNS`."""
+    """A line that reports the start or the end of a job or session.  `topic` is a key of `PATTERNS`."""
 
     topic: str
     begins: bool
@@ -166,7 +171,7 @@ class _Step(NamedTuple):
 
 
 Span = tuple[_Step, float | None]
-"""A begin, and the time of its end."""
+"""The step that starts a job or session, and the time of its end if a line shows it."""
 
 
 def parse_cron_runs(node: str, hits: Iterable[Hit]) -> list[JobRun]:
@@ -190,19 +195,24 @@ def _parse_step(hit: Hit) -> _Step | None:
 
 
 def _drop_copies(steps: Iterable[_Step]) -> Iterator[_Step]:
+    """Yield the steps without the copies of a message that other log files have at almost the same time."""
     seen: dict[tuple[object, ...], Hit] = {}
     for step in steps:
-        earlier = seen.get(step[:-1])
-        if earlier is None or earlier.proof.source == step.hit.proof.source or step.hit.ts - earlier.ts > COPY_DELAY_S:
-            seen[step[:-1]] = step.hit
+        message = step.topic, step.begins, step.name, step.user, step.pid
+        earlier = seen.get(message)
+        is_in_other_file = earlier is not None and earlier.proof.source != step.hit.proof.source
+        is_simultaneous = earlier is not None and step.hit.ts - earlier.ts <= COPY_DELAY_S
+        if not (is_in_other_file and is_simultaneous):
+            seen[message] = step.hit
             yield step
 
 
 def _pair_steps(steps: Iterable[_Step]) -> list[Span]:
-    """Give each end to the open begin of that name and user with the nearest process id."""
+    """Pair each end with the unfinished start that has the same name and user, and the nearest PID."""
     spans: list[Span] = []
-    running: dict[tuple[object, ...], list[int]] = defaultdict(list)
+    running: dict[tuple[object, ...], list[int]] = defaultdict(list)  # the indexes of the unfinished spans
     for step in steps:
+        # One process opens and closes a session, whereas two processes can log the start and the end of a job.
         places = running[step.topic, step.name, step.user, step.pid if step.topic == "session" else 0]
         if step.begins:
             places[:] = [*places[-MAX_OVERLAPPING:], len(spans)]
@@ -228,23 +238,30 @@ def _group_simultaneous(spans: Iterable[Span]) -> list[list[Span]]:
 
 
 def _end_with_sessions(node: str, group: Sequence[Span]) -> Iterator[JobRun]:
-    """Yield the jobs of a group; one without an end takes that of the oldest session that may be its parent."""
-    parents: list[float | None] = []
+    """Yield the jobs of a group.  A job without a logged end gets the end of the session that ran it.
+
+    A job is a child of its session's process, so it has a higher PID.  For example, sessions 938 and 939 are assumed to
+    have run jobs 940 and 941 in that order.  The ends are certain only if both sessions closed at about the same time.
+    """
+    session_ends: list[float | None] = []  # of the sessions that have no job yet
     is_certain = True
-    for span in sorted(group, key=lambda span: (span[0].pid, span[0].topic != "session")):
-        if span[0].topic == "session":
-            is_certain = is_certain or not parents
-            parents.append(span[1])
-            is_certain = is_certain and _are_close(parents[0], span[1])
+    for step, ended in sorted(group, key=lambda span: (span[0].pid, span[0].topic != "session")):
+        if step.topic == "session":
+            if not session_ends:
+                is_certain = True
+            elif not _are_close(session_ends[0], ended):
+                is_certain = False
+            session_ends.append(ended)
             continue
-        run, end = _make_run(node, span), parents.pop(0) if parents else None
-        if run.ended is None and end is not None:
-            run = run._replace(ended=max(end, run.began), is_end_certain=is_certain)
+        run = _make_run(node, (step, ended))
+        session_end = session_ends.pop(0) if session_ends else None
+        if run.ended is None and session_end is not None:
+            run = run._replace(ended=max(session_end, run.began), is_end_certain=is_certain)
         yield run
 
 
-def _are_close(one: float | None, other: float | None) -> bool:
-    return one == other if one is None or other is None else abs(one - other) <= COPY_DELAY_S
+def _are_close(first: float | None, second: float | None) -> bool:
+    return first == second if first is None or second is None else abs(first - second) <= COPY_DELAY_S
 
 
 def _make_run(node: str, span: Span) -> JobRun:

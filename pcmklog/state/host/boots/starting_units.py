@@ -14,7 +14,7 @@ MAX_UNIT_START_S = 900.0  # a unit that takes longer is a job, or the line on it
 
 
 class StartingUnit(NamedTuple):
-    """An unfinished start with its first `step` and the step that ended it.  A time is None if no line shows it."""
+    """A unit that was still starting.  `step` is its first line, and `end` is the line that ended the start, if any."""
 
     step: UnitChange
     end: UnitChange | None
@@ -40,14 +40,17 @@ def list_starting_units(store: Store, node: str, at: float) -> list[StartingUnit
     """Return the units and mounts that systemd had begun to start before a time, and had not finished starting."""
     since, until = find_start_range(store, node, at)
     steps = read_unit_changes(store, node, since, until, with_mounts=True)
-    if since <= at - MAX_UNIT_START_S:
+    has_booted_recently = since > at - MAX_UNIT_START_S
+    if not has_booted_recently:
         # Without a later line, the unit may have started long ago in a gap of the log.
         return [unit for unit in _pair_steps(steps, at) if unit.end]
+    # Once systemd has reported the end of the boot, a start counts only if a later line ends it.
     has_boot_ended = any(boot.is_exact for boot in list_boot_spans(store, node, since, at))
     return [*(unit for unit in _pair_steps(steps, at) if unit.end or not has_boot_ended), *_find_late_ends(steps, at)]
 
 
 def _pair_steps(steps: Sequence[UnitChange], at: float) -> Iterator[StartingUnit]:
+    """Yield the units whose last line up to a time is "Starting", each with its next line."""
     last = {step.name: step for step in steps if step.ts <= at}
     started = {step.name: step.ts for step in steps if step.ts <= at and step.action == "started"}
     following = {step.name: step for step in reversed(steps) if step.ts > at}
@@ -69,9 +72,10 @@ def _find_late_ends(steps: Sequence[UnitChange], at: float) -> Iterator[Starting
 
 
 def list_awaited_units(changes: Sequence[UnitChange], unit: str, judged: float) -> list[UnitChange]:
-    """Return the starts that were under way at a time, given the changes since a unit was asked to start.
+    """Return the starts of other units for which `unit` may have been waiting at the time `judged`.
 
-    There are none if systemd had come to that unit itself, or if any unit failed: then it did not merely wait.
+    `changes` begin with the request to start `unit`.  The result is empty if systemd had already logged a step of
+    `unit` or the failure of a unit, or if an awaited unit failed later.  In those cases `unit` did not merely wait.
     """
     before = [change for change in changes if change.ts <= judged and not change.is_base_system]
     if any(change.unit == unit or change.action == "failed" for change in before):

@@ -20,6 +20,7 @@ from pcmklog.state.host.boots.unit_order import read_unit_properties
 from pcmklog.store import Query, Row, Store, once
 
 CONTROLLED = compile_lazily(r"Cluster Controlled (\S*[^\s.])")  # how Pacemaker describes the unit of a resource
+# Login sessions, such as "session-12.scope" or "Session 12 of user root", are left out of the queries.
 OF_SESSION = r"\bsession-\w+\.scope|\bSession \w+ of [Uu]ser "
 INSTANCE = compile_lazily(r"[^/!]+@[^/!]+\.service")
 LABEL = "concat_ws(' - ', fields->>'unit', fields->>'description')"
@@ -41,7 +42,9 @@ select node, {LABEL} as label, bool_and(contains(kind, 'mount')) as is_mount fro
 where starts_with(kind, 'unit.') and not regexp_matches(text, ?) group by all
 """,  # noqa: S608 - of constants
 )
-# The messages directly before and after the end of a job.  Any other process than 1 is the manager of a user.
+# Each message about the end of a job, with the unit that the adjacent message shows to have ended or failed.  For
+# example, "db.service: Succeeded." directly before "Stopped Stock database." reveals the name for that description.
+# $1 is the longest time between the two, and $2 is `OF_SESSION`.  A systemd with another PID than 1 belongs to a user.
 NEIGHBOURS = f"""
 with message as (
   select node, ts, id, kind, w.source, {LABEL} as label from event e join witness w on w.event = e.id and w.rank = 1
@@ -73,7 +76,7 @@ def name_event_unit(store: Store, event: Event) -> str:
 
 def map_descriptions(store: Store, node: str) -> dict[str, str]:
     """Return the unit of each description that a node logged without a name, as far as it is known."""
-    return {parse_label(label)[1]: unit for (own, label), unit in map_unit_names(store).items() if own == node}
+    return {parse_label(label)[1]: unit for (logger, label), unit in map_unit_names(store).items() if logger == node}
 
 
 def insert_unit_name(message: str, names: Mapping[str, str]) -> str:
@@ -120,8 +123,8 @@ def map_unit_names(store: Store) -> Mapping[tuple[str | None, str], str]:
     labels = store.rows(LABELS, OF_SESSION)
     described = [row for row in labels if row.label and not UNIT_NAME.fullmatch(row.label.partition(" - ")[0])]
     texts = [parse_label(row.label) for row in described]
-    is_any_open = any(not unit and not description.startswith("target ") for unit, description in texts)
-    known = KnownDescriptions(_list_descriptions(store, labels) if is_any_open else ())
+    lacks_names = any(not unit and not description.startswith("target ") for unit, description in texts)
+    known = KnownDescriptions(_list_descriptions(store, labels) if lacks_names else ())
     names = {}
     for row, (unit, description) in zip(described, texts, strict=True):
         if name := unit or known.find_unit(row.node, description, is_mount=row.is_mount):
@@ -143,15 +146,15 @@ class KnownDescriptions:
     def find_unit(self, node: str | None, description: str, *, is_mount: bool = False) -> str:
         """Return the only unit that has a description, or an empty text."""
         by_node = self._units.get(description, {})
-        own = {*by_node.get(node, ()), *by_node.get(None, ())}
-        units = own or {unit for of_peer in by_node.values() for unit in of_peer}
+        of_node = {*by_node.get(node, ()), *by_node.get(None, ())}
+        units = of_node or {unit for of_peer in by_node.values() for unit in of_peer}
         if not units and is_mount and description.startswith("/"):  # the default description of a mount
             return name_mount(description)
         if not units:
             return match_unit(description, CLUSTER_UNITS)
         unit, *others = units
         is_template = "@." in unit  # all of its instances have this description
-        is_described_differently = not own and (node, unit) in self._described
+        is_described_differently = not of_node and (node, unit) in self._described
         return "" if others or is_template or is_described_differently else unit
 
 

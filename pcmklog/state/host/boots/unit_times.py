@@ -1,4 +1,8 @@
-"""When each unit of the host started or stopped around a startup or shutdown, and when it was really ready."""
+"""Find when each systemd unit started or stopped around a startup or shutdown (a sequence), and when it was ready.
+
+systemd can report a unit as started before its program is usable.  The program's own messages, such as "ready to accept
+connections", then give a later time.
+"""
 
 import re
 from collections.abc import Mapping
@@ -17,17 +21,18 @@ from pcmklog.state.host.boots.units import RUN, pair_unit_changes, read_unit_cha
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
-UNIT_READY_S = 300.0  # after its start, in which a unit may still be getting ready
+UNIT_READY_S = 300.0  # a message that a unit is ready counts only for this long after its start
 READY = compile_lazily(
     r"(?i)\b(?:ready|listening|accepting|serving|online|operational|(?:is|are|now) (?:up|available))\b"
 )
 NOT_READY = compile_lazily(rf"(?i){ERROR_WORDS}|\b(?:not|no longer|wait\w* for|until|before)\b")
+# Without such a message, a pair such as "Loading data" and "Data loaded" shows that the initial work is done.
 WORKING = compile_lazily(r"(?i)\b[a-z]{3,}ing\b")
 WORK_DONE = compile_lazily(r"(?i)\b(?:[a-z]{3,}ed|done|complete|written|up)\b")
 
 
 class UnitTimes(NamedTuple):
-    """The start or stop of a unit in one sequence.  `proof` is the line of `done`, or else that of `began`.
+    """When systemd `began` to start or stop a unit, and when it was `done`.  `proof` is the later of these lines.
 
     `ready` is when the unit's own messages show it to be ready, if that was later than `done`.
     """
@@ -46,9 +51,9 @@ class UnitTimes(NamedTuple):
 
 
 class SequenceUnits:
-    """The units around a sequence by their names, each with its first step and its first start or stop.
+    """The units around a sequence, by name.  `steps` has their first lines, and `times` their first start or stop.
 
-    A start does not count if the unit had failed again by the time `at`, and was then started once more.
+    If a start failed, or the started unit had failed by the time `at`, `times` has the next start instead.
     """
 
     def __init__(self, store: Store, sequence: SequenceRecord, at: float) -> None:
@@ -62,11 +67,8 @@ class SequenceUnits:
         failed: set[str] = set()
         for span in pair_unit_changes(changes):
             has_failed = span.outcome == "failed"
-            if (
-                span.task == TASKS[sequence.kind]
-                and span.proof
-                and (span.name not in self.times or span.name in failed)
-            ):
+            is_wanted = span.name not in self.times or span.name in failed
+            if span.task == TASKS[sequence.kind] and span.proof and is_wanted:
                 self.times[span.name] = UnitTimes(span.began, span.ended, span.proof, has_failed=has_failed)
                 failed.discard(span.name)
             if self.is_startup and has_failed and (span.task != RUN or span.last <= at):

@@ -10,6 +10,7 @@ from pcmklog.state.host.collected.file_times import LISTING, parse_listing
 from pcmklog.state.host.collected.outputs import STORED, read_node_outputs
 from pcmklog.store import Store
 
+# For example: lrwxrwxrwx 1 root root 10 Mar  1 02:00 app -> /mnt/app-2
 LISTED_LINK = compile_lazily(
     r"l[-rwx]{9}.*? (?:\d\d:\d\d(?::[\d.]+ [-+]\d{4})?|\d \s?\d{4}) (?P<name>\S.*?) -> (?P<to>.+)"
 )
@@ -46,7 +47,12 @@ def follow_symlinks(links: Mapping[str, str], path: str) -> Iterator[tuple[str, 
 
 def _list_collected_links(store: Store, node: str) -> Iterator[tuple[str, str]]:
     """Yield the links among the copies of a node's files.  A link to another node's copy only saves space."""
-    own = {row.path for row in store.sources if row.node == node}
+    node_files = {row.path for row in store.sources if row.node == node}
     for link, target in (store.parent or store).links.items():
-        if target in own and (found := STORED.search(link)) and target.startswith(root := link[: found.start(1)]):
-            yield f"/{found[1]}", f"/{target.removeprefix(root)}"
+        # For `node1/etc/app.conf`, the path on the node is `etc/app.conf`, and the root is `node1/`.
+        stored = STORED.search(link) if target in node_files else None
+        if stored is None:
+            continue
+        root = link[: stored.start(1)]
+        if target.startswith(root):
+            yield f"/{stored[1]}", f"/{target.removeprefix(root)}"

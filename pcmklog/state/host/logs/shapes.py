@@ -1,4 +1,13 @@
-"""Count the shapes of the host's and applications' lines in the table `shape_count`, and tell how usual a line is."""
+"""Count how often the host and the applications logged each shape, to show how usual a log line is.
+
+The shape of a line is its text without numbers, dates and random tokens, so "retry 3 of 5" and "retry 4 of 5" have the
+same shape.  Shape 0 stands for the rest of a flood of different lines.  The counts pass through these tables:
+
+1. `raw_shape` has the counts of the large blocks, which were made while the logs were read.
+2. `written_shape` adds the counts of the other blocks.  Its timestamps are still local, as they were written.
+3. `placed_shape` has the same rows with their node, and with times on the cluster's clock.
+4. `shape_count` leaves out the lines that several files have.  All questions are answered from this table.
+"""
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from math import inf, isnan
@@ -24,6 +33,7 @@ from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Query, Row, Store, once
 
+# The columns of `ShapeHistory`.  $1 and $2 are the time range, $3 the days with trouble, and $4 the shapes, if not all.
 SUMMARY = """
 select node, program, shape, max(level) as level, sum(count_earlier(lines, first_ts, last_ts, $2))::bigint as lines,
   sum(count_earlier(lines, first_ts, last_ts, $1))::bigint as earlier,
@@ -34,7 +44,7 @@ select node, program, shape, max(level) as level, sum(count_earlier(lines, first
 from shape_count where shape <> 0 and (len($4::bigint[]) = 0 or shape in (from unnest($4::bigint[])))
 group by all order by first_place, node, program, shape
 """
-# The hash is not shown: a weak password could be found by trying.
+# The shapes are numbered, because their hashes would let a reader find a weak password in a line by guessing.
 NUMBERED = """
 select c.first_ts, c.last_ts, c.node, c.program, c.level,
   case when c.shape <> 0 then dense_rank() over (order by c.origin) end as shape, c.lines,
@@ -46,7 +56,8 @@ join source s on s.id = c.source
 order by c.source, c.line
 """
 
-AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
+AHEAD_S = 335 * DAY_S  # a yearless date that is further ahead of its chunk's first line is from the year before
+# The chunks that `written_shape` already covers.
 COUNTED = Query(
     requires="raw_shape",
     sql="""
@@ -64,11 +75,13 @@ select line, last_line, first_local, last_local,
   if(first_zone is null, first_zone_name, ''), if(last_zone is null, last_zone_name, '')
 from written_shape
 """
+# The rows of each host name in each file.  `is_shared` says that some host name in the file is that of a known node.
 WRITERS = """
 select source, host, any_value(a.node) as node, list(w.rowid) as numbers,
   bool_or(any_value(a.node) is not null) over (partition by source) as is_shared
 from written_shape w left join node_alias a using (host) group by source, host order by source, host
 """
+# $1 and $2 are the node and the default program of each row of `WRITERS`.
 PLACED = """
 create temp table placed_shape as
 select w.source, w.line, w.last_line, w.lines, w.level, w.shape, t.first_ts, t.last_ts,
@@ -80,8 +93,8 @@ from written_shape w join shape_times t on t.number = w.rowid
 class ShapeHistory(NamedTuple):
     """How often a program logged a shape on a node, seen from a time range.
 
-    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin.  `quiet_days` are
-    the days until its end that have such a line and no trouble.  `late_line` is the last that has its own place.
+    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its start.  `quiet_days` counts
+    the days up to its end that have such a line and no trouble.  `late_line` is the latest line with a stored position.
     """
 
     node: str | None
@@ -109,7 +122,8 @@ def read_histories(
     """Return the history of each line up to a time.  The cluster's lines, and continued records, have none."""
     keys = {line: (line.node, line.program, identify_shape(line.message)) for line in lines}
     shapes = {shape for _, _, shape in keys.values()}
-    found = {one[:3]: one for one in summarize_shapes(store, before, before, troubled_days, shapes)}
+    histories = summarize_shapes(store, before, before, troubled_days, shapes)
+    found = {(history.node, history.program, history.shape): history for history in histories}
     return {line: found[key] for line, key in keys.items() if key in found}
 
 
@@ -142,9 +156,11 @@ def _make_shape_table(store: Store) -> None:
     times, owners = np.empty((len(stamps[0]), 2)), np.empty(len(stamps[0]), np.int64)
     nodes, programs = [], []
     for number, writer in enumerate(store.rows(WRITERS)):
-        own = np.array(writer.numbers)
-        pairs = [np.append(first[own], last[own]) for first, last in zip(stamps[::2], stamps[1::2], strict=True)]
-        order = np.argsort(pairs[0])  # of the text, which decides where a clock showed a time twice
+        rows = np.array(writer.numbers)
+        # The first and last lines of all rows are converted together.  These are the four columns for both: the line,
+        # the local time, the UTC offset and the name of the zone.
+        pairs = [np.append(first[rows], last[rows]) for first, last in zip(stamps[::2], stamps[1::2], strict=True)]
+        order = np.argsort(pairs[0])  # the order of the lines decides where a clock showed a time twice
         written = Timestamps(*(column[order] for column in pairs[:3]))
         if log := services.get(writer.source):
             node = log.source.node
@@ -152,7 +168,8 @@ def _make_shape_table(store: Store) -> None:
         else:
             node = _name_node(writer, systems[writer.source][0].node)
             placed = _place_system_lines(store, systems[writer.source], writer.node, written)
-        times[own], owners[own] = placed[np.argsort(order)].reshape(2, -1).T, number
+        times[rows] = placed[np.argsort(order)].reshape(2, -1).T  # the first and the last time of each row again
+        owners[rows] = number
         nodes.append(node or "")
         programs.append(log.program if log else "")
     first_ts, last_ts = times.min(axis=1), times.max(axis=1)
@@ -181,9 +198,8 @@ def _count_missing(
     """Yield the source, the first line and the rows of each chunk that `written_shape` lacks."""
     counted, counter = {row.place for row in store.rows(COUNTED)}, make_counter(is_system_log=True)
     for source, chunks in systems.items():
-        missing = [
-            one for one in chunks if one.place not in counted and not (one.format or "").startswith(DAEMON_FORMATS)
-        ]
+        uncounted = (chunk for chunk in chunks if chunk.place not in counted)
+        missing = [chunk for chunk in uncounted if not (chunk.format or "").startswith(DAEMON_FORMATS)]
         for chunk, text in read_texts(store.frames, missing):
             yield source, chunk.first_line, counter.count(clean_if_marked(make_readable(store, chunk, text)))
     for source, log in services.items():
@@ -194,7 +210,8 @@ def _count_missing(
 
 
 def _name_node(writer: Row, owner: str | None) -> str | None:
-    """Return the node of a host in a file of `owner`; a host that is no node, beside one that is, keeps its name."""
+    """Return the node to which a host name belongs, in a file that was collected on the node `owner`."""
+    # An unknown host name is taken for the owner, unless the file also has lines of a known node or has no owner.
     is_other = writer.host not in EMPTY_HOSTS and (writer.is_shared or owner is None or owner in EMPTY_HOSTS)
     return writer.node or (is_other and writer.host) or owner
 
@@ -219,7 +236,7 @@ def _place_service_lines(store: Store, log: ServiceLog, written: Timestamps, zon
 
 
 def _add_years(local_times: np.ndarray, latest: np.ndarray) -> np.ndarray:
-    """Move the times that were put into the year 2000 to the last such date up to `latest`."""
+    """Move each yearless time, which was parsed as a time in 2000, to the last year in which it is up to `latest`."""
     months = local_times.astype("datetime64[s]").astype("datetime64[M]")
     years = latest.astype("datetime64[s]").astype("datetime64[Y]") - np.datetime64("2000")
     this_year, last_year = (

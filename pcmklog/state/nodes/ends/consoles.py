@@ -1,7 +1,7 @@
-"""Find a kernel's last words on its console or in a crash dump, and relate them to a loss of that node.
+"""Find when a kernel logged its fatal messages on a console or in a crash dump, where lines have no timestamp.
 
-A console is kept over many boots, and its lines count seconds since the boot.  So a line belongs to the loss that came
-that long after a boot.
+A console log covers many boots, and its lines have only the uptime.  For example, `[ 3600.5] Kernel panic` belongs to
+the loss of the node that came an hour after a boot.  A crash dump is dated by the name of its directory.
 """
 
 from collections.abc import Iterator, Sequence
@@ -18,7 +18,7 @@ from pcmklog.state.onset import Onset
 from pcmklog.store import Store, once
 
 UPTIME = compile_lazily(r"\[ *(\d{1,9}\.\d+)\]")
-DRIFT = 0.001  # of the kernel's counter, which no time server corrects
+DRIFT = 0.001  # the tolerated error of the uptime as a fraction, because no time server corrects that counter
 
 DUMP = compile_lazily(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")
 # The folder is named after the local time: `127.0.0.1-2024-03-01-02:00:00` (kexec-tools), `2024-03-01-02-00`
@@ -27,7 +27,7 @@ FOLDER_TIME = compile_lazily(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_
 
 
 class Placement(NamedTuple):
-    """When a line was written, if a loss fits; it `is_unrelated` if every loss came at another uptime."""
+    """The time of the loss that matches a line.  The line `is_unrelated` if all losses came at other uptimes."""
 
     at: float | None = None
     is_unrelated: bool = False
@@ -38,18 +38,19 @@ def place_last_words(store: Store, event: Event, onsets: Sequence[Onset]) -> Pla
     uptime = UPTIME.search("".join(store.raw_lines(event.source, event.line, event.line)))
     if uptime is None or event.source in find_crash_dumps(store):
         return Placement()
-    boots = [one.ts for one in store.events("kernel.booted", node=event.node) if one.ts is not None]
-    return match_uptime(float(uptime[1]), boots, [(one.earliest or one.ts, one.latest) for one in onsets])
+    boots = [boot.ts for boot in store.events("kernel.booted", node=event.node) if boot.ts is not None]
+    return match_uptime(float(uptime[1]), boots, [(onset.earliest or onset.ts, onset.latest) for onset in onsets])
 
 
 def match_uptime(uptime: float, boots: Sequence[float], losses: Sequence[tuple[float, float]]) -> Placement:
     """Return the start of the loss that fits an uptime best; each loss has its earliest and latest time."""
-    errors = []
+    errors = []  # for each loss after a known boot: by how many seconds the line misses the loss, and the loss's start
     for earliest, latest in losses:
         if (boot := max((ts for ts in boots if ts < earliest), default=None)) is not None:
             errors.append((max(earliest - boot - uptime, boot + uptime - latest, 0.0), earliest))
     if errors and min(errors)[0] <= BOOT_S + DRIFT * uptime:
         return Placement(min(errors)[1])
+    # A loss without a known boot before it may still be the right one.
     return Placement(is_unrelated=bool(losses) and len(errors) == len(losses))
 
 
