@@ -2,6 +2,12 @@
 
 The analysis takes time and memory for each event, so most events of a long flood are kept only as text.  The other
 lines between and after them are still analysed.  Reading stops only if the flood goes on far longer.
+
+A log is read in blocks, and can repeat itself in three ways:
+
+- In a *flood*, a few messages make up almost all events of a block.
+- *Duplicates* are exact copies of earlier events, including their timestamps.
+- A *stalled* block ends like an earlier block, so the log makes no progress.
 """
 
 from collections import Counter
@@ -51,7 +57,8 @@ class FloodGuard:
         if self._reason_to_stop:
             return b""
         rest_of_line, newline, following = self._stream.read(MAX_LINE_END_BYTES).partition(b"\n")
-        if following or (rest_of_line and not newline):
+        has_unread_data = bool(following or (rest_of_line and not newline))
+        if has_unread_data:  # a log that ends with this line is complete, and needs no note
             self._reason_to_stop = reason
         return rest_of_line + newline  # half a message could be taken for another message
 
@@ -67,7 +74,7 @@ class FloodGuard:
         count = len(block.columns.get("line", ()))
         if count < MIN_BLOCK_EVENTS:
             return block
-        if (kept := _select_beside_flood(block.columns["host"], block.columns["text"])) is not None:
+        if (kept := _select_without_flood(block.columns["host"], block.columns["text"])) is not None:
             self._flood_events += count - len(kept)
         elif len(kept := self._select_new(block)) <= count * (1 - FLOOD_SHARE):
             self._duplicate_events += count - len(kept)
@@ -100,7 +107,7 @@ class FloodGuard:
         return new
 
 
-def _select_beside_flood(hosts: Sequence[object], texts: Sequence[object]) -> list[int] | None:
+def _select_without_flood(hosts: Sequence[object], texts: Sequence[object]) -> list[int] | None:
     """Return the indexes of the events to keep if a few messages fill a block; None if they do not.
 
     These are the first and the last of each frequent message, and all other events.

@@ -37,7 +37,8 @@ MAX_SENTENCE_CHARS = 300  # that are examined
 DOCUMENT_NAME = compile_lazily(r"\.(?:md|rst|adoc)$|(?:^|/)README[^/]*$")
 MAX_QUOTED_PER_SENTENCE = 10  # lines; a longer log with a few words of introduction is still a log
 FILES = "select id, path, role, format, lines, parsed, first_line, first_local from source order by id"
-# The host names of the machines, and the members that the cluster's configuration lists.
+# The node names in each file.  The `origin` of a name is `speaker` if a cluster daemon logged under that name, `host`
+# if it comes from the machine's `hostname` file, and `member` if the cluster's configuration lists it.
 NAMES = r"""
 select r.source, r.host as name, 'speaker' as origin from raw_event r join daemon d on d.name = r.daemon
 where d.family <> 'system' and r.host not in ('', 'localhost') group by all
@@ -124,16 +125,19 @@ def _select_software(store: Store, files: list[Row], evidence: list[Row], sosrep
         for row in evidence:
             inside[directories.get(row.id, "")].append(row)
         others = inside.pop("", [])
-        above_nodes = _select_above_nodes(store, inside, others, sosreport_roots)
-        if not above_nodes:
+        cluster_directories = _select_cluster_directories(store, inside, others, sosreport_roots)
+        if not cluster_directories:
             return [row for row in software if not is_collected(row.path)]
-        accepted |= above_nodes
+        accepted |= cluster_directories
 
 
-def _select_above_nodes(
+def _select_cluster_directories(
     store: Store, inside: dict[str, list[Row]], others: list[Row], sosreport_roots: set[str]
 ) -> set[str]:
-    """Return the directories that hold the bundle or a part of it, given the evidence `inside` each and elsewhere."""
+    """Return the directories that hold files of the cluster, although their names suggest test data or examples.
+
+    `inside` has the logs, configuration and status output in each such directory, and `others` has those elsewhere.
+    """
     if not inside:
         return set()
     names = store.rows(NAMES)
@@ -162,7 +166,7 @@ def _select_documents(store: Store, evidence: list[Row], named_paths: Collection
         return []
     cluster_logs = {row.source for row in store.rows(CLUSTER_LOGS)}
     logs = [row for row in _exclude(evidence, documents) if row.id in cluster_logs]
-    # A few loose lines were chosen by somebody too, so they are no better than a quotation.
+    # A short excerpt does not count as a real log, because a person selected its lines just like those of a quotation.
     has_collected_log = any("/" in row.path and LOG_NAME.search(row.path) for row in logs)
     has_real_logs = has_collected_log or sum(row.lines for row in logs) > MAX_EXCERPT_LINES
     return documents if has_real_logs else []

@@ -1,4 +1,8 @@
-"""Find who wrote a log of which no message is known, or in which the host names were masked."""
+"""Find the node of a log in two cases in which its events do not identify the node.
+
+If pcmklog knows none of the log's messages, `count_header_hosts` reads the host names from the line headers.  If
+somebody replaced the host names with a mask such as `XXXXXX`, `name_masked_nodes` uses the file names instead.
+"""
 
 import re
 from collections import Counter
@@ -18,7 +22,7 @@ MAX_LINES = 400  # of one source
 AGENT = compile_lazily(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
 
 MASK = compile_lazily(r"[xX]{3,}|[*#_-]{2,}|<?(?:redacted|masked|removed|hidden|anonymi[sz]ed)>?", re.IGNORECASE)
-# Two processes of one name that run at one time are on two nodes.
+# The first and last time of each process of the main cluster daemons.
 RUNS = """
 select source, daemon, pid, min(local) as first, max(local) as last from raw_event
 where source in (select unnest(?::integer[])) and pid is not null and daemon in (
@@ -50,16 +54,15 @@ def _count_hosts(heads: HeadParser, lines: list[str]) -> Counter[str]:
             parts = heads.split_line(text, start, end)
             if parts.header is not None and parts.found is not None:
                 head, _ = parts.header.build_head(parts.found, parts.lead)
-                if head.host and (
-                    daemons.get_family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)
-                ):
+                is_cluster_daemon = daemons.get_family(head.daemon) not in ("", "system")
+                if head.host and (is_cluster_daemon or AGENT.fullmatch(head.daemon)):
                     counted[head.host] += 1
             start = end + 1
     return counted
 
 
 def _is_masked(host: str) -> bool:
-    """Return whether a name says no more than that there was one.
+    """Return whether a host name was replaced with a placeholder.
 
     >>> _is_masked("XXXXXX"), _is_masked("****"), _is_masked("max1")
     (True, True, False)
@@ -68,7 +71,10 @@ def _is_masked(host: str) -> bool:
 
 
 def name_masked_nodes(store: Store, sources: Sequence[Row]) -> dict[int, str]:
-    """Name the files of nodes that bear the same mask, where their processes tell them apart, and note the mask."""
+    """Add a note on each log with masked host names, and return a node name for those that come from different nodes.
+
+    The node is named after the file, so `db1.log` belongs to `db1`.
+    """
     hidden = [source for source in sources if source.role == "log" and source.host and _is_masked(source.host)]
     store.add_notes(
         Note(
@@ -79,16 +85,13 @@ def name_masked_nodes(store: Store, sources: Sequence[Row]) -> dict[int, str]:
         for source in hidden
     )
     runs = store.rows(RUNS, [source.id for source in hidden]) if len(hidden) > 1 else []
-    apart = {
-        one.source
-        for one in runs
-        for other in runs
-        if one.source != other.source and one.daemon == other.daemon and one.pid != other.pid and _overlap(one, other)
-    }
-    return {source.id: PurePosixPath(source.path).name.split(".")[0] for source in hidden if source.id in apart}
+    distinct = {run.source for run in runs for other in runs if _are_on_different_nodes(run, other)}
+    return {source.id: PurePosixPath(source.path).name.split(".")[0] for source in hidden if source.id in distinct}
 
 
-def _overlap(one: Row, other: Row) -> bool:
-    return bool(
-        one.first is not None and other.first is not None and one.first <= other.last and other.first <= one.last
-    )
+def _are_on_different_nodes(run: Row, other: Row) -> bool:
+    """Return whether two files show two processes of one daemon at the same time, which one node cannot have."""
+    is_second_process = run.source != other.source and run.daemon == other.daemon and run.pid != other.pid
+    if not is_second_process or run.first is None or other.first is None:
+        return False
+    return bool(run.first <= other.last and other.first <= run.last)

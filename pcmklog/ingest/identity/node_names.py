@@ -1,9 +1,17 @@
-"""Give each node one name in the fields of all events: `db2.example.com` and `"db2"` are the node db2."""
+"""Give each node one name in the JSON fields of all events.
+
+Three kinds of names are replaced, in this order:
+
+1. The former name of a node that was renamed.
+2. Another spelling of a name.  `db2.example.com` and `"db2"` both become `db2`.
+3. A wrong name that a host used for one run of the cluster software.  The second half of this module finds these runs.
+"""
 
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
@@ -14,42 +22,44 @@ from pcmklog.store import Row, Store
 NODE_FIELDS = "node|target|origin|peer|dc|owner|executor"
 POSSIBLE_NODE_FIELDS = f"{NODE_FIELDS}|device|sender|client|from|to|by"
 """Fields that may name a node or something else: there the name has to be one of a known node."""
-WRITTEN = r"""
+# The names that are in quotation marks or have a domain.  The parameter is the fields to search.
+LONG_SPELLINGS = r"""
 select distinct unnest(regexp_extract_all(
   fields, '"(?:' || ? || ')": ?"(\\"[\w.-]+\\"|[A-Za-z][\w-]*\.[A-Za-z][\w.-]*)"', 1
 )) as name
 from event where contains(fields, '.') or contains(fields, '\"')
 order by name
 """
-KNOWN = "select host, node from node_alias order by host"
-REPLACE = r"""
+ALIASES = "select host, node from node_alias order by host"
+REPLACE_IN_FIELDS = r"""
 update event set fields = regexp_replace(fields, '"(' || ? || ')": ?"' || ? || '"', '"\1": "' || ? || '"', 'g')
 where contains(fields, ?)
 """
 FORMER_NAME = "renamed_from"
 """The field with the old name, in the event of a node's first startup under a new one."""
-STARTUP = "select event from witness where source = ? and line = ?"
-MARK = "update event set fields = json_merge_patch(coalesce(fields, '{}'), json_object(?, ?)) where id = ?"
-# Once a node knows the new name, the old one is an entry that was left behind, and no longer the machine.
-BEFORE_RENAME = """
-and id < coalesce((select min(n.id) from event n where n.node = event.node and (n.fields->>'node') = ?), ?)
-"""
 WRONG_NAME = "wrong_name"
 """The field with the name that a host used by mistake, in the startup event of that run."""
+EVENT_OF_LINE = "select event from witness where source = ? and line = ?"
+ADD_FIELD = "update event set fields = json_merge_patch(coalesce(fields, '{}'), json_object(?, ?)) where id = ?"
 # A client of the fencer is written as `pacemaker-controld.65@node1`.
 REPLACE_IN_CLIENT = """
 update event set fields = replace(fields, '@' || ? || '"', '@' || ? || '"') where contains(fields, '@')
 """
-IN_RUN = "and node = ? and id >= ? and id < coalesce(?::bigint, id + 1)"
+# Whether a node logged an event itself, or was logged as a member.
 IS_ACTIVE = """
 select 1 from event where node = ? or (
   (fields->>'node') = ? and (kind = 'cpg.member' or (kind = 'node.state' and (fields->>'state') = 'member'))
 ) limit 1
 """
-MAX_NAMES = 500  # names; a cluster has some dozen
+MAX_NAMES = 500  # a cluster has only a few dozen
 
+# The events that show which name a host had.  The column `sign` says what a row is:
+#   corosync.started, pacemakerd.started   a startup
+#   size                                   Corosync had `value` members
+#   member                                 Pacemaker saw the node `value` as a member
+#   result                                 the local controller ran an operation of `resource` on the node `value`
 # Each name is selected once after each startup, so the result does not grow with the number of operations.
-SIGNS = """
+NAME_EVIDENCE = """
 with sign as (
   select id, node, case
       when ends_with(kind, '.started') then kind when kind = 'quorum.members' then 'size'
@@ -68,30 +78,47 @@ select min(id) as id, node, sign, value, resource from sign group by node, start
 NO_NAMES = frozenset({"", "(null)", "<null>", "unknown", ".pending."})
 
 
+class EventFilter(NamedTuple):
+    """A further condition that limits a replacement to some events, and the values of its parameters."""
+
+    sql: str = ""
+    values: tuple[object, ...] = ()
+
+
+ALL_EVENTS = EventFilter()
+
+
 def normalize_node_names(store: Store) -> None:
     """Give each node the name that it has in the table `node_alias`, or its own without the domain."""
-    known = {row.host: row.node for row in store.rows(KNOWN)}
+    known = {row.host: row.node for row in store.rows(ALIASES)}
     for rename in find_renamed_nodes(store, get_host_keys(store)):
         _apply_rename(store, rename, known.get(rename.new, rename.new))
-    for row in store.rows(WRITTEN, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
+    for row in store.rows(LONG_SPELLINGS, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
         plain = row.name.replace('\\"', "")
         short = plain.partition(".")[0]
         node = known.get(plain) or known.get(get_host_keys(store).shorten(plain))
         if node != row.name:
             fields = POSSIBLE_NODE_FIELDS if node else NODE_FIELDS
-            store.execute(REPLACE, fields, re.escape(row.name), node or short, row.name)
+            _replace_name(store, fields, old=row.name, new=node or short)
     _correct_wrong_names(store, known)
+
+
+def _replace_name(store: Store, fields: str, *, old: str, new: str, events: EventFilter = ALL_EVENTS) -> None:
+    """Replace a name where it is the whole value of one of the `fields`, which are written as `node|target`."""
+    store.execute(REPLACE_IN_FIELDS + events.sql, fields, re.escape(old), new, old, *events.values)
 
 
 def _correct_wrong_names(store: Store, known: dict[str, str]) -> None:
     """Give a host the events that it logged under a wrong name.  The name is no node, unless a real one has it."""
     hosts_by_name: dict[str, set[str]] = defaultdict(set)
     for run, name in _find_misnamed_runs(store, known):
-        values = f"{POSSIBLE_NODE_FIELDS}|source|where", re.escape(name), run.node, name
-        in_run = run.node, run.startup, run.next_startup
-        store.execute(REPLACE + IN_RUN, *values, *in_run)
-        store.execute(REPLACE_IN_CLIENT + IN_RUN, name, run.node, *in_run)
-        store.execute(MARK, WRONG_NAME, name, run.startup)
+        # Without a later startup, the run includes all remaining events of the host.
+        in_run = EventFilter(
+            "and node = ? and id >= ? and id < coalesce(?::bigint, id + 1)", (run.node, run.startup, run.next_startup)
+        )
+        _replace_name(store, f"{POSSIBLE_NODE_FIELDS}|source|where", old=name, new=run.node, events=in_run)
+        store.execute(REPLACE_IN_CLIENT + in_run.sql, name, run.node, *in_run.values)
+        store.execute(ADD_FIELD, WRONG_NAME, name, run.startup)
         hosts_by_name[name].add(run.node)
     for name, hosts in hosts_by_name.items():
         if _is_real_node(store, name, hosts, known):
@@ -111,10 +138,18 @@ def _is_real_node(store: Store, name: str, misnamed_hosts: set[str], known: dict
 
 
 def _apply_rename(store: Store, rename: NodeRename, name: str) -> None:
-    if startup := store.one(STARTUP, *rename.startup):
-        values = f"{POSSIBLE_NODE_FIELDS}|source", re.escape(rename.old), name, rename.old, rename.new, startup.event
-        store.execute(REPLACE + BEFORE_RENAME, *values)
-        store.execute(MARK, FORMER_NAME, rename.old, startup.event)
+    """Replace a node's former name with `name`, and record the former name in its first startup under the new one."""
+    startup = store.one(EVENT_OF_LINE, *rename.startup)
+    if not startup:
+        return
+    # Once a node has logged the new name, the old name refers to a leftover entry and no longer to the machine.
+    # For a node that never logs the new name, the replacement ends at the startup.
+    before_rename = EventFilter(
+        "and id < coalesce((select min(n.id) from event n where n.node = event.node and (n.fields->>'node') = ?), ?)",
+        (rename.new, startup.event),
+    )
+    _replace_name(store, f"{POSSIBLE_NODE_FIELDS}|source", old=rename.old, new=name, events=before_rename)
+    store.execute(ADD_FIELD, FORMER_NAME, rename.old, startup.event)
 
 
 # ----------------------------------------------------------------------
@@ -163,7 +198,9 @@ def _find_misnamed_runs(store: Store, aliases: Mapping[str, str]) -> list[tuple[
     def resolve(name: str) -> str:
         return aliases.get(name) or aliases.get(keys.shorten(name)) or name
 
-    signs = [row._replace(value=resolve(row.value)) for row in store.rows(SIGNS) if not keys.is_ambiguous(row.value)]
+    signs = [
+        row._replace(value=resolve(row.value)) for row in store.rows(NAME_EVIDENCE) if not keys.is_ambiguous(row.value)
+    ]
     runs = [run for node, rows in group_rows(signs, "node").items() for run in _split_runs(node, rows)]
     if all(run.find_own_name() in (None, run.node) for run in runs):
         return []
@@ -208,6 +245,7 @@ def select_misnamed_runs(
         name = run.find_own_name()
         if name is None or run.startup is None or run.node in run.members:
             continue
+        # A host name may differ from its node name.  That is only wrong if the cluster knows the host name as a node.
         is_node_name = run.node in listed or run.node in in_cib or run.node in observers
         is_renamed = name in listed_with_peers and run.node not in listed
         is_accepted_by_peers = not run.is_alone and observers[name] != {run.node}

@@ -4,7 +4,10 @@ A timestamp is an interval: `10:00:07` means any time in that second, and `10:00
 Within its interval, a message follows the messages above it in every file that has a copy of it.  It gets the earliest
 time that this allows, so it never leaves its interval.
 
-Where files contradict each other, the timestamps decide, and then the preferred file.
+For example, a line with `10:00:07` that is below a line with `10:00:07.845` in any file gets the time 10:00:07.845.
+
+Where files contradict each other, the timestamps decide, and then the preferred file.  `restore_file_order` applies
+this to the events in the store, and `place_lines` applies it to raw log lines.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -115,7 +118,9 @@ def _link_messages(runs: Iterator[list[int]], since: Sequence[int], until: Seque
         above, earliest = None, since[run[0]]
         for position, message in enumerate(run):
             first_run, first_position = first_places.setdefault(message, (run_number, position))
-            if first_position <= reached.get(first_run, -1) or until[message] <= earliest:
+            contradicts_earlier_run = first_position <= reached.get(first_run, -1)
+            contradicts_timestamps = until[message] <= earliest
+            if contradicts_earlier_run or contradicts_timestamps:
                 continue
             if above is not None:
                 predecessors.setdefault(message, []).append(above)
@@ -205,6 +210,7 @@ def place_lines(
     begins = (
         since if earliest is None else np.clip(np.rint(earliest * SECOND_US).astype(np.int64), since, stamps.until - 1)
     )
+    # Each line that is not a copy is the leader of one message.  The messages are numbered in order of time.
     leaders = np.lexsort((lines.line, lines.file, begins))
     leaders = leaders[~is_copy[leaders]]
     messages = np.empty(len(since), np.int64)
@@ -213,14 +219,15 @@ def place_lines(
     order, times = order_messages(
         Intervals(begins[leaders], stamps.until[leaders]), Copies(messages, lines.file, lines.line, stamps)
     )
-    own_ranks = np.argsort(order)[messages]
-    ranks = _keep_file_order(lines, own_ranks)
-    is_open = is_coarse & (is_coarse[leaders][messages] | (ranks != own_ranks))
+    message_ranks = np.argsort(order)[messages]
+    ranks = _keep_file_order(lines, message_ranks)
+    # A coarse line stays coarse if it has no precise original, or if it was moved away from that original.
+    stays_coarse = is_coarse & (is_coarse[leaders][messages] | (ranks != message_ranks))
     placed = times[order[ranks]]
     return Placement(
         np.lexsort((lines.line, lines.file, is_coarse, ranks)),
         np.where(placed == since, lines.ts, placed / SECOND_US),
-        is_open,
+        stays_coarse,
     )
 
 

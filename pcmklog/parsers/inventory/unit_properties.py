@@ -1,5 +1,8 @@
-"""The names of systemd's units, whether they are enabled, and the properties that describe, order and bind them.
+"""Read the properties of systemd units and whether the units are enabled, and convert unit names.
 
+A property has three notations:
+
+    unit file                 systemctl show               systemd-analyze dump
     [Unit]                    Id=db.service                -> Unit db.service:
     After=a.service b.mount   After=a.service b.mount          After: a.service (origin-file)
 
@@ -103,13 +106,13 @@ def parse_listed_units(lines: Lines) -> Iterator[UnitProperty]:
 
 
 def name_template(unit: str) -> str:
-    """Return the template of an instance, or the unit itself if it has none."""
+    """Return the template of an instance, such as `getty@.service` for `getty@tty1.service`, or else the unit."""
     prefix, is_instance, rest = unit.partition("@")
     return f"{prefix}@.{rest.rpartition('.')[2]}" if is_instance else unit
 
 
 def name_mount(path: str) -> str:
-    """Return the name of the unit that mounts a directory."""
+    """Return the name of the unit that mounts a directory: `srv-data.mount` for `/srv/data`, and `-.mount` for `/`."""
     escaped = re.sub(rb"^\.|[^\w:./]", lambda sign: b"\\x%02x" % sign[0][0], path.strip("/").encode(errors="replace"))
     return f"{escaped.decode().replace('/', '-') or '-'}.mount"
 

@@ -1,4 +1,7 @@
-"""Read the constraints, rules, sets of nvpairs and fencing topology of crmsh.
+"""Read the constraints, rules, sets of nvpairs and fencing topology in the output of `crm configure show`.
+
+Each function consumes the words of a statement and builds the CIB element that crmsh would write.  For example, the
+words `inf: web db` of a colocation become the attributes `score="INFINITY" rsc="web" with-rsc="db"`.
 
 Source: crmsh/cibconfig.py, cliformat.py, parse.py.
 """
@@ -74,6 +77,12 @@ def read_ticket(element: Element, words: Words) -> None:
 
 
 def _read_members(element: Element, words: Words, sides: tuple[str, ...], qualifier: str) -> None:
+    """Read the resources of a constraint, and the options after them.
+
+    `sides` are the attributes for the resources, such as `first` and `then`.  `qualifier` says whether the word after
+    a colon, as in `db:promote`, is a `role` or an `action`.  More resources than sides make up resource sets.
+    """
+    # An option before a closing bracket belongs to its set, not to the constraint.
     while words and words[-1].name and not words[-1].text.endswith((")", "]")):
         option = words.pop()
         element.update({option.name: option.value})
@@ -231,16 +240,22 @@ def read_nvpair_set(block: Element, words: Words) -> list[int]:
             block.children.append(_read_rule(words))
             continue
         word = words.take()
-        if word.name.startswith("$") and ":" in word.name:
+        if word.name.startswith("$") and ":" in word.name:  # `$id:name=value`
             cib_id, _, name = word.name[1:].partition(":")
             block.add("nvpair", word.line, {"id": cib_id, "name": name, "value": word.value})
         elif word.name:
             block.add("nvpair", word.line, {"name": word.name, "value": word.value})
-        elif word.text.startswith("@"):
+        elif word.text.startswith("@"):  # `@id` or `@id:name`, which refers to another nvpair
             cib_id, _, name = word.text[1:].partition(":")
             block.add("nvpair", word.line, {"id-ref": cib_id, "name": name or None})
-        elif PLAIN_NAME.fullmatch(word.text) and not (words and not words[0].name and words[0].line == word.line):
-            block.add("nvpair", word.line, {"name": word.text})  # without a value; several in a row are prose
+        elif _is_name_without_value(word, words):
+            block.add("nvpair", word.line, {"name": word.text})
         else:
             unread.append(word.line)
     return unread
+
+
+def _is_name_without_value(word: Word, following: Words) -> bool:
+    """Return whether a bare word is the name of an nvpair.  Several bare words in a row are prose instead."""
+    is_before_bare_word = bool(following) and not following[0].name and following[0].line == word.line
+    return bool(PLAIN_NAME.fullmatch(word.text)) and not is_before_bare_word

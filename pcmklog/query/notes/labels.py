@@ -1,4 +1,10 @@
-"""Recognise the lines that give notes their structure: headings, labels, and labels that are nearly right."""
+"""Recognise the lines that give an engineer's case notes their structure: headings and labels.
+
+A label is the word before the colon in a line such as `Cause: The switch failed.`  `LABELS` maps it to a field.
+
+A *slip* is a label that is nearly right.  If its meaning is certain, as with `Causes:`, it counts as the label.
+Otherwise, as with `Cuase:`, `blocks.py` warns the author and keeps the text out of the customer's post-mortem.
+"""
 
 import re
 from typing import NamedTuple
@@ -53,13 +59,16 @@ OTHER_FORMS = {
     "notes": "note",
 }  # fmt: skip
 SENTENCE_OPENERS = ("now", "note")  # without a colon, these are ordinary words
-MAX_SHORT_LABEL = 4  # letters; another letter makes another word of such a label
+MAX_SHORT_LABEL = 4  # letters
 
+# The first words of a line, if they could be a label.  They are followed by a colon, by another separator (`Cause -`,
+# `Cause =`), by the end of the line or of emphasis (`**Cause**`), or by a citation or time (`Hide n1/messages:7`).
 OPENING = compile_lazily(
     r"[*_`]*(?P<words>[A-Za-z][A-Za-z _-]{1,30}?)"
     rf"(?:[*_`]* *(?P<colon>[:\uff1a])(?!//)(?:[*_`]+(?!\S))?|[*_`]*(?: *[;=]| +[-\u2013\u2014](?= )|$)|[*_`]+(?= )"
     rf"|[,.]?(?= +(?:`?{BARE_KEY}|\d\d?:\d\d)))\s*(?P<value>.*)"
 )
+# A label that runs straight into its sentence: `Rejected because ...` or `Cause The switch failed.`
 SENTENCE_AFTER_LABEL = compile_lazily(
     r"(?P<words>Rejected(?=,? (?:because|since|as|the|this|pcmklog)\b)|(?:Rejected|Cause)(?= [A-Z][a-z]* ))"
     r"(?P<value>.*)"
@@ -106,6 +115,7 @@ def read_slip(line: str) -> Slip | None:
     elif bullet := BULLET.match(line):
         line = line[bullet.end() :]
     if opening := OPENING.fullmatch(line):
+        # "Hide the timeline entry" becomes "hideentry".
         name = re.sub(r"(?i) (?:the|this|timeline)(?= )|[ _-]", "", opening["words"]).lower()
         if slip := _read_edit(name, opening):
             return slip
@@ -123,13 +133,15 @@ def _read_edit(name: str, opening: re.Match[str]) -> Slip | None:
     value, has_colon = opening["value"], bool(opening["colon"])
     has_key = bool(re.match(rf"`?{BARE_KEY}", value))
     for verb, label in EDIT_VERBS.items():
-        if name == verb and (has_key or (has_colon and opening["words"][0].isupper())):
+        looks_like_label = has_colon and opening["words"][0].isupper()
+        if name == verb and (has_key or looks_like_label):  # `Hide: ...`
             return Slip(label, value, is_certain=True)
-        edits = min(count_edits(name, verb + noun) for noun in ENTRY_NOUNS) if name[0] == verb[0] else len(name)
-        if edits <= 1 and (has_key or has_colon or name.startswith(f"{verb}entr")):
+        typos = min(count_edits(name, verb + noun) for noun in ENTRY_NOUNS) if name[0] == verb[0] else len(name)
+        if typos <= 1 and (has_key or has_colon or name.startswith(f"{verb}entr")):  # `Hide events: ...`
             return Slip(label, value, is_certain=True)
     for verb, label in EDIT_VERBS.items():
-        if has_key and (count_edits(name, verb) <= 1 or count_edits(name, f"{verb}entry") <= 2):
+        is_misspelled = count_edits(name, verb) <= 1 or count_edits(name, f"{verb}entry") <= 2
+        if has_key and is_misspelled:
             return Slip(label, value, is_certain=False)
     for verb, label in SIMILAR_VERBS.items():
         is_about_entry = name in (f"{verb}entry", f"{verb}entries") or (name == verb and has_colon)
@@ -151,6 +163,8 @@ def _read_other(name: str, opening: re.Match[str]) -> Slip | None:
 
 
 def _is_typo(name: str, label: str) -> bool:
-    if name[0] != label[0] or (len(label) <= MAX_SHORT_LABEL and set(name) != set(label)):
+    if name[0] != label[0]:
+        return False
+    if len(label) <= MAX_SHORT_LABEL and set(name) != set(label):  # `Not:` is another word, not a typo for `Now:`
         return False
     return count_edits(name, label.replace(" ", "")) <= 1

@@ -23,6 +23,8 @@ LINES = compile_lazily(
     rf'(?im)^[ \t>*_-]*+(?P<label>{"|".join(ACTIONS)})[*_: ]++(?P<value>["“].*(?:\n[ >]++["“].*)*)'
     r"|^Report zone: *(?P<zone>\S+) *$"
 )
+# `"KEY"` or `"KEY" => "TEXT"`.  A `|` separates the cells of a table row, and a line break separates the lines of a
+# text.  With `(no password)`, the author confirms that a text which looks like a secret is none.
 VALUE = compile_lazily(
     rf"(?P<key>{STRING})(?: *=> *(?P<texts>{STRING}(?:(?: *\| *| *\n[ >]+){STRING})*+))?"
     r"(?P<confirmed> *\(no password\))?\s*"
@@ -55,7 +57,8 @@ def extract_edits(text: str) -> tuple[str, PartEdits]:
 
 def _read_edit(action: EditAction, value: str, line: int) -> PartEdit | None:
     found = VALUE.fullmatch(value)
-    if not found or bool(found["texts"]) == (action == "remove"):
+    needs_text = action != "remove"
+    if not found or bool(found["texts"]) != needs_text:
         return None
     cells: list[list[str]] = [[]] if found["texts"] else []
     try:
@@ -74,7 +77,7 @@ def _read_edit(action: EditAction, value: str, line: int) -> PartEdit | None:
 
 
 def _read_string(written: str) -> str:
-    """Return a JSON string.  An escape can stand for half of a character, which no file could hold."""
+    """Return a JSON string.  An escape for a lone surrogate becomes `?`, because UTF-8 cannot encode it."""
     return str(json.loads(written, strict=False)).encode(errors="replace").decode()
 
 

@@ -26,6 +26,8 @@ from pcmklog.store import Store
 from pcmklog.words import IN_UTC, NODE_TIME, Zone, format_iso
 
 TIME = compile_lazily(r"(?i)[*`]{0,2}((?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?)[*`]{0,2}")
+# The zone after a time: an `offset` (UTC+1), a `place` (Europe/Berlin), a `vague` phrase (ET, local time), or an
+# abbreviation as its `name` (CET).
 ZONE = compile_lazily(
     r" ?[(\[]?(?:(?P<offset>(?i:UTC|GMT) ?[+\u2212-]\d\d?(?::?\d\d)?|[+-]\d\d:?\d\d|(?<! )\+\d\d)"
     r"|(?P<place>(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US)/[\w/+-]+)"
@@ -43,7 +45,10 @@ QUOTATION = compile_lazily(r'`[^`\n]*`|"[^"\n]*"')
 
 
 def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
-    """Return an entry, on the day that is nearest to `near`; raise PcmklogError with a clause on what it lacks."""
+    """Read a timeline entry such as `14:20 CET The switch was replaced.`  Raise PcmklogError if that is not possible.
+
+    A time without a date is on the day that is nearest to `near`, and a time without a zone is in `zone`.
+    """
     if near and (time := TIME.match(text)):
         rest = text[time.end() :]
         is_range = rest.startswith("-") and "T" not in time[1] and time[1].count(":") == 1  # 10:40-11:00
@@ -59,9 +64,8 @@ def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
 
 def read_zone(text: str) -> Zone:
     """Return the zone that the header of notes states; raise PcmklogError if it is none, or may mean several."""
-    with suppress(
-        PcmklogError
-    ):  # first, because a zone such as `CET` has daylight saving time, unlike the abbreviation
+    # Zone names come first, because the zone `CET` has daylight saving time, unlike the abbreviation.
+    with suppress(PcmklogError):
         return parse_display_zone(text)
     if (written := ZONE.match(f"{text} ")) and written[0] == text and (rules := _resolve_zone(written)):
         return parse_display_zone(f"{datetime.now(rules):%:z}")
@@ -120,7 +124,8 @@ def describe_local_entry(store: Store, text: str, zone: Zone, near: float | None
     time = TIME.match(text)
     if time is None or ZONE.match(text, time.end()) or (local := find_shared_zone(store)) is None:
         return ""
-    distance, local_distance = (_measure_distance(read_event(text, near, own), incidents) for own in (zone, local))
+    distance = _measure_distance(read_event(text, near, zone), incidents)
+    local_distance = _measure_distance(read_event(text, near, local), incidents)
     if _fits_logs(store, time[1], local) and not _fits_logs(store, time[1], zone):
         problem = " and lies outside the logs"
     elif local_distance < distance:

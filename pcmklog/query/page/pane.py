@@ -1,4 +1,8 @@
-"""Collect what a reader of the page looks up beside the story.  A part that fails is left out, with a warning."""
+"""Collect the supporting material of the HTML report: leads, charts of durations, configuration and cited files.
+
+A *lead* is a fact that may help to find a cause, such as a recent change or a difference between the nodes.  If an
+internal error occurs in one part, that part is left out with a warning.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
@@ -34,24 +38,24 @@ def collect_incident_keys(
     done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
 ) -> Section:
     """Return `leads` and `durations` for the detailed incidents; unmasked."""
-    by_id = {one.incident.id: one for one in reports}
+    by_id = {explained.incident.id: explained for explained in reports}
     plans = {row["incident"]: row["plans"] for row in report["transitions"]}
     leads, durations = [], []
     for incident in _list_detailed(report):
-        told = by_id[incident["id"]]
-        store, _ = done.find_cluster(told.incident.root)
+        explained = by_id[incident["id"]]
+        store, _ = done.find_cluster(explained.incident.root)
         with contain_errors(store, "the chart of durations"):
-            durations.append(collect_durations(store, report, incident, told, plans.get(incident["id"], ())))
-        if not (is_excerpt(store) or told.is_abridged):
+            durations.append(collect_durations(store, report, incident, explained, plans.get(incident["id"], ())))
+        if not (is_excerpt(store) or explained.is_abridged):
             with contain_errors(store, "the lists of evidence"):
-                leads.append(_collect_leads(done, told, reports, application_lines=application_lines))
+                leads.append(_collect_leads(done, explained, reports, application_lines=application_lines))
     return {"leads": [*filter(None, leads)], "durations": [*filter(None, durations)]}
 
 
 def _list_detailed(report: Section) -> list[Section]:
     """Return the incidents of the post-mortem for which the page has more than their text."""
     diagnosed = {row["id"] for row in report["incidents"][:MAX_DETAILED] if row["diagnosis"]}
-    others = (one for one in report["postmortem"]["other_incidents"] if one["id"] in diagnosed)
+    others = (other for other in report["postmortem"]["other_incidents"] if other["id"] in diagnosed)
     return [*report["postmortem"]["incidents"], *others]
 
 
@@ -62,13 +66,12 @@ def collect_documents(
 
     `evidence` are the only lines of applications that may be shown; None allows all.
     """
-    told = [incident["id"] for incident in _list_detailed(report)]
+    detailed_ids = [incident["id"] for incident in _list_detailed(report)]
     documents: list[Section] = []
     with contain_errors(done.store, "the listing of the configuration"):
-        documents += list_configurations(done, told, secrets=clean is None)
-        documents += list_change_diffs(
-            done.store, [one.began for one in done.incidents if one.id in told and one.began]
-        )
+        documents += list_configurations(done, detailed_ids, secrets=clean is None)
+        beginnings = [incident.began for incident in done.incidents if incident.id in detailed_ids and incident.began]
+        documents += list_change_diffs(done.store, beginnings)
     in_story = [*_list_citations([report[key] for key in STORY_KEYS])]
     sources = [{"source": row["source"]} for row in documents]
     cited: dict[Place, str | None] = {}
@@ -85,7 +88,7 @@ def collect_documents(
 
 
 def _list_citations(part: object) -> Iterator[tuple[Place, str | None]]:
-    """Yield the places that stand anywhere in a part of a report, each with its text if that stands there too."""
+    """Yield the file and line of each citation in a part of a report, with the quoted text if the citation has one."""
     pending = [part]
     for value in pending:
         if isinstance(value, dict):
@@ -111,9 +114,11 @@ def _find_rows(raw: Section | None, places: Mapping[Place, object]) -> dict[Plac
 
 
 def arrange_changes(leads: Sequence[Lead], own: Collection[object], foreign: Collection[object]) -> list[Lead]:
-    """Return the best changes.  One without a time comes last, unless it names what failed or is the `own` evidence.
+    """Return the best of the changes that may have caused an incident.
 
-    It is left out if it is `foreign`, which means that it is the cause of another incident.
+    `own` are the lines that the incident cites, and `foreign` are the lines that any incident cites as its cause.  A
+    change is unproven if it has no time and the incident does not cite it.  An unproven change is left out if it caused
+    another incident.  Otherwise it comes last, unless it mentions what failed or what an error message refers to.
     """
 
     def is_unproven(lead: Lead) -> bool:
@@ -132,13 +137,15 @@ def _collect_leads(
     """Return the best entries of each list for one of the `reports`; None if the incident has no time."""
     whole, incident = done.whole or done, report.incident
     store, findings = whole.find_cluster(incident.root)
-    own = {finding.id for finding in findings}
-    leads = find_leads(store, incident, findings, [one for one in whole.incidents if one.root in own])
+    finding_ids = {finding.id for finding in findings}
+    leads = find_leads(store, incident, findings, [other for other in whole.incidents if other.root in finding_ids])
     if leads is None:
         return None
-    stands = leads.list_stands([one for one in findings if one.id not in incident.findings], report.state)
+    unrelated = [finding for finding in findings if finding.id not in incident.findings]
+    stands = leads.list_stands(unrelated, report.state)
     cited = {proof for claim in (*report.cause, *report.nearby) for proof in claim.evidence}
-    causes = {proof for one in reports for claim in one.cause if claim.role == "cause" for proof in claim.evidence}
+    claims = (claim for explained in reports for claim in explained.cause)
+    causes = {proof for claim in claims if claim.role == "cause" for proof in claim.evidence}
     changed = arrange_changes(leads.changed, cited, causes)
     lists = {"changed": changed, "differs": leads.differs, "new": leads.new, "stands": stands}
     best = {name: found[:MAX_LEADS] for name, found in lists.items()}

@@ -1,4 +1,8 @@
-"""Answer `pcmklog sequences` in the shape of its JSON view, from a report in which nothing is masked yet."""
+"""Build the JSON answer of `pcmklog sequences` from an unmasked report.
+
+A *sequence* is one startup or shutdown of a node, and has an id such as `s3`.  The command either lists the sequences,
+with who requested each, or compares the steps of one sequence with those of a good one.
+"""
 
 import re
 from collections.abc import Collection, Sequence
@@ -185,27 +189,27 @@ def _describe_sequence(
     with use_report_zone(report):
         step_table = find_table(tables, report, row)
     assert table
-    own, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
+    entry, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
     wait = find_longest_wait(table.walks[0])
     return {
-        "sequence": own,
+        "sequence": entry,
         "good": others[0] if others else None,
         **describe_tables(done.store, [step_table]),
         "steps": [
             {
                 "step": step,
-                **_describe_cell(cells[0], own),
+                **_describe_cell(cells[0], entry),
                 "good": _describe_cell(cells[1], others[0]) if others else None,
             }
             for step, cells in table.rows
         ],
-        "divergence": _describe_divergence(done, own, table),
+        "divergence": _describe_divergence(done, entry, table),
         "longest_wait": wait._asdict() if wait else None,
         "processes": list_processes(done.store, select_run_ids(done.store, row)),
         "findings": [
             {key: finding[key] for key in ("id", "code", "title")}
             for finding in report["findings"]
-            if finding["id"] in own["findings"]
+            if finding["id"] in entry["findings"]
         ],
     }
 
@@ -213,8 +217,8 @@ def _describe_sequence(
 def _describe_divergence(done: Examined | SavedAnalysis, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:
     """Return the first troubled line that a good sequence lacks, or else that of the first step which went wrong."""
     store = done.store
-    own = (finding for finding in done.findings if finding.id in entry["findings"] and not finding.resources)
-    failure = min(own, key=lambda finding: finding.at or inf, default=None)
+    findings = (finding for finding in done.findings if finding.id in entry["findings"] and not finding.resources)
+    failure = min(findings, key=lambda finding: finding.at or inf, default=None)
     if failure and (troubles := list_near_troubles(store, failure, partial(is_troubled, store))):
         (lines,) = store.evidences([troubles[0].line.proof], most=1)
         return dict(build_evidence_row(lines[0])) if lines else None
@@ -260,17 +264,19 @@ def is_aimed_at(command: Command, node: str) -> bool:
     words = command.text.split()
     if "cluster" not in words:
         return command.node == node
+    if "--all" in words:
+        return True
+    # In `pcs cluster stop db1 db2`, the nodes follow the verb after `cluster`.
     named = [word for word in words[words.index("cluster") + 2 :] if not word.startswith("-")]
-    return "--all" in words or (any(is_same_host(node, name) for name in named) if named else command.node == node)
+    return any(is_same_host(node, name) for name in named) if named else command.node == node
 
 
 def _find_command(store: Store, sequence: SequenceRecord) -> SequenceRequest | None:
-    for row in reversed(
-        _index_commands(store).between(
-            [sequence.kind], sequence.began - SHUTDOWN_REQUEST_S, sequence.began + ROUNDING_S
-        )
-    ):
+    """Return the last logged command that requested a sequence."""
+    since, until = sequence.began - SHUTDOWN_REQUEST_S, sequence.began + ROUNDING_S
+    for row in reversed(_index_commands(store).between([sequence.kind], since, until)):
         command = row.command
+        # A command from before the end of the previous sequence belongs to that one.  Only a restart requests two.
         is_spent = command.ts < sequence.earliest - ROUNDING_S and "restart" not in command.text.split()
         if is_aimed_at(command, sequence.node) and not is_spent:
             where = f"on {command.node}" if command.node not in (None, sequence.node) else ""

@@ -69,15 +69,16 @@ def _list_namesakes(reader: FileReader, links: Mapping[str, str], place: str) ->
 def _require_equal_copies(
     reader: FileReader, files: Sequence[StoredFile], citation: Citation, matches: Sequence[StoredFile]
 ) -> None:
-    """Raise PcmklogError unless any of the files gives the same answer; name the nodes if it depends on these."""
-    is_numbered_apart = citation.spans and len({file.shown.first_line for file in matches}) > 1
-    if is_numbered_apart or not all(map(_can_compare, matches)):
+    """Raise PcmklogError unless all matching files are equal.  If the nodes have different versions, list the nodes."""
+    has_different_numbering = citation.spans and len({file.shown.first_line for file in matches}) > 1
+    if has_different_numbering or not all(map(_can_compare, matches)):
         raise_ambiguity(files, citation.name, matches)
     groups = group_copies(reader.store, matches)
     if len(groups) == 1:
         return
     owners = [*map(_list_nodes, groups)]
-    if not all(owners) or sum(map(len, owners)) > len(_list_nodes(matches)):
+    has_node_with_two_versions = sum(map(len, owners)) > len(_list_nodes(matches))
+    if not all(owners) or has_node_with_two_versions:
         raise_ambiguity(files, citation.name, matches)
     versions, example = "; ".join(map(listing, owners)), shorten_path(files, groups[0][0])
     raise PcmklogError(
@@ -86,7 +87,8 @@ def _require_equal_copies(
 
 
 def _can_compare(file: StoredFile) -> bool:
-    return not is_log(file) and bool(file.source.digest or 0 < file.source.lines <= file.shown.lines)
+    is_fully_stored = 0 < file.source.lines <= file.shown.lines
+    return not is_log(file) and bool(file.source.digest or is_fully_stored)
 
 
 def _list_nodes(copies: Sequence[StoredFile]) -> list[str]:
@@ -104,12 +106,12 @@ def _describe_copies(reader: FileReader, copies: Sequence[StoredFile]) -> list[s
 
 
 def _find_copies(files: Sequence[StoredFile], name: str, matches: Sequence[StoredFile]) -> list[StoredFile]:
-    """Return one copy for each node that has the file, which the `matches` are on one node or on several."""
+    """Return each node's copy of a file.  `matches` are the files that match the `name` which the user typed."""
     by_node = defaultdict(list)
     for file in files:
         if file.node:
             by_node[file.node].append(file)
-    places = {file.path: place for node, own in by_node.items() for file, place in _locate_on_node(node, own)}
+    places = {file.path: place for node in by_node for file, place in _locate_on_node(node, by_node[node])}
     sources = {file.source.id for file in matches}
     # A collector keeps a file that is equal on all nodes once, and links to it.
     named = [file for file in matches if file.node] or [
@@ -133,7 +135,11 @@ def _is_copy(file: StoredFile, sources: set[int], original: StoredFile) -> bool:
 
 
 def _locate_on_node(node: str, files: Sequence[StoredFile]) -> list[tuple[StoredFile, str]]:
-    """Return each file with the part of its path that is the same on every node."""
+    """Return each file with the part of its path that is the same on every node.
+
+    That part begins at `etc/`, or else below the last directory with the node's name, or else below the directories
+    that all files of the node share.  For example, `report/db1/sysinfo.txt` becomes `sysinfo.txt`.
+    """
     name = re.compile(rf"(?i)(?<![a-z\d])(?:{re.escape(node)}|{re.escape(drop_domain(node))})(?![a-z\d])")
     paths = [split_path(file.path) for file in files]
     levels = zip(*(parts[:-1] for parts in paths), strict=False)

@@ -1,13 +1,20 @@
-"""Read from the syntax tree of a query which part of the log it needs: which times, which patterns, and the text.
+"""Find out from a query's syntax tree how much of the table `log` has to be loaded for it.
 
-The log of a large bundle has millions of lines, and most questions are about a few seconds of it.
+The log of a large bundle has millions of lines, and most queries need only a few.  For the query
+`select time, text from log where time > '2026-03-01 10:00' and text like '%fence%'`:
+
+- `infer_time_bounds` returns the range that begins at 10:00.
+- `infer_text_patterns` returns the pattern `.*fence.*`.
+- `may_see_text` returns True, because the query uses the column `text`.
+
+If a function does not understand a query, it returns the answer that loads everything.
 """
 
 import json
 import re
 from collections.abc import Iterator
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 
 import duckdb
 
@@ -32,20 +39,28 @@ PLAIN_SOURCES = frozenset({"BASE_TABLE", "JOIN", "SUBQUERY", "EMPTY", "EXPRESSIO
 """Others take columns without naming them, as PIVOT and SUMMARIZE do, or a table by a string, as `query_table` does."""
 
 
+class TimeLimit(NamedTuple):
+    """An expression with which a query compares the column `time`."""
+
+    expression: Node
+    is_lower: bool
+
+
 def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node, table: str = "log") -> tuple[float, float]:
     """Return the time range, in seconds since 1970, to which a query's conditions restrict the rows of `table`."""
     try:
-        if sum(node.get("table_name") == table for node in list_nodes(tree)) == 1:
-            for node in list_nodes(tree):
-                if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _sides(node, table)):
-                    return _evaluated(opened, tree, node, *found)
-    except duckdb.Error, KeyError, TypeError:  # a condition that only the whole question can judge
+        if sum(node.get("table_name") == table for node in list_nodes(tree)) != 1:
+            return ALL
+        for node in list_nodes(tree):
+            if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _find_table(node, table)):
+                return _evaluate_limits(opened, tree, node, *found)
+    except duckdb.Error, KeyError, TypeError:  # a limit cannot be evaluated apart from the rest of the query
         return ALL
     return ALL
 
 
-def _sides(select: Node, table: str) -> tuple[str, Node | None] | None:
-    """The name of the table in a question that reads it directly, and what else that reads."""
+def _find_table(select: Node, table: str) -> tuple[str, Node | None] | None:
+    """Return the alias of a table that a SELECT reads directly, and the other side of its join, if any."""
     source = select["from_table"]
     sides = [source["left"], source["right"]] if source["type"] == "JOIN" else [source]
     for index, side in enumerate(sides):
@@ -54,39 +69,47 @@ def _sides(select: Node, table: str) -> tuple[str, Node | None] | None:
     return None
 
 
-def _evaluated(
-    opened: duckdb.DuckDBPyConnection, tree: Node, select: Node, alias: str, other: Node | None
+def _evaluate_limits(
+    opened: duckdb.DuckDBPyConnection, tree: Node, select: Node, alias: str, joined: Node | None
 ) -> tuple[float, float]:
-    limits = [*_limits(select["where_clause"], {("time",), (alias, "time")})]
+    """Return the range that the time limits of a SELECT allow.
+
+    A limit can be any expression, and can use the `joined` table or a WITH clause.  So DuckDB evaluates the limits in a
+    query of their own.  If a limit has a different value in each joined row, the widest value counts.
+    """
+    limits = [*_list_limits(select["where_clause"], {("time",), (alias, "time")})]
     if not limits:
         return ALL
-    asked = json.loads(opened.execute("select json_serialize_sql('select 1')").fetchall()[0][0])
-    node = asked["statements"][0]["node"]
-    node |= {"select_list": [expression for _, expression in limits], "from_table": other or node["from_table"]}
+    query = json.loads(opened.execute("select json_serialize_sql('select 1')").fetchall()[0][0])
+    node = query["statements"][0]["node"]
+    node |= {"select_list": [limit.expression for limit in limits], "from_table": joined or node["from_table"]}
     node["cte_map"] = tree["statements"][0]["node"]["cte_map"]
-    ((text,),) = opened.execute("select json_deserialize_sql(?::json)", [json.dumps(asked)]).fetchall()
+    ((text,),) = opened.execute("select json_deserialize_sql(?::json)", [json.dumps(query)]).fetchall()
     names = [f"c{number}" for number in range(len(limits))]
     values = ", ".join(
-        f"epoch({'min' if is_first else 'max'}({name}::timestamptz))"
-        for name, (is_first, _) in zip(names, limits, strict=True)
+        f"epoch({'min' if limit.is_lower else 'max'}({name}::timestamptz))"
+        for name, limit in zip(names, limits, strict=True)
     )
     (found,) = opened.execute(f"select {values} from ({text}) as limits({', '.join(names)})").fetchall()
-    known = [(is_first, at) for (is_first, _), at in zip(limits, found, strict=True) if at is not None]
-    return max((at for first, at in known if first), default=-inf), min((at for f, at in known if not f), default=inf)
+    known = [(limit, at) for limit, at in zip(limits, found, strict=True) if at is not None]
+    since = max((at for limit, at in known if limit.is_lower), default=-inf)
+    until = min((at for limit, at in known if not limit.is_lower), default=inf)
+    return since, until
 
 
-def _limits(where: Node, times: set[tuple[str, ...]]) -> Iterator[tuple[bool, Node]]:
-    """What the time is compared with in conditions that all have to be true, and whether that is the first time."""
+def _list_limits(where: Node, times: set[tuple[str, ...]]) -> Iterator[TimeLimit]:
+    """Yield the limits that every row must satisfy.  `times` are the ways in which the query can name the column."""
     if where["type"] == "CONJUNCTION_AND":
         for child in where["children"]:
-            yield from _limits(child, times)
+            yield from _list_limits(child, times)
     elif where["type"] == "COMPARE_BETWEEN" and _is_time(where["input"], times):
-        yield from ((True, where["lower"]), (False, where["upper"]))
+        yield TimeLimit(where["lower"], is_lower=True)
+        yield TimeLimit(where["upper"], is_lower=False)
     elif where["type"] in LATER | EARLIER:
         if _is_time(where["left"], times):
-            yield where["type"] in LATER, where["right"]
+            yield TimeLimit(where["right"], is_lower=where["type"] in LATER)
         elif _is_time(where["right"], times):
-            yield where["type"] in EARLIER, where["left"]
+            yield TimeLimit(where["left"], is_lower=where["type"] in EARLIER)
 
 
 def _is_time(node: Node, times: set[tuple[str, ...]]) -> bool:
@@ -94,7 +117,7 @@ def _is_time(node: Node, times: set[tuple[str, ...]]) -> bool:
 
 
 def parse_select(opened: duckdb.DuckDBPyConnection, query: str) -> Node | None:
-    """Return the syntax tree of a SELECT statement; None for any other statement, and for what is none."""
+    """Return the syntax tree of a SELECT statement; None for any other statement or for invalid SQL."""
     try:
         tree: Node = json.loads(opened.execute("select json_serialize_sql(?::varchar)", [query]).fetchall()[0][0])
     except duckdb.Error:
@@ -106,8 +129,11 @@ def list_nodes(tree: Any) -> Iterator[Node]:
     """Yield every object of a tree."""
     if isinstance(tree, dict):
         yield tree
-    for each in tree.values() if isinstance(tree, dict) else tree if isinstance(tree, list) else ():
-        yield from list_nodes(each)
+        for value in tree.values():
+            yield from list_nodes(value)
+    elif isinstance(tree, list):
+        for item in tree:
+            yield from list_nodes(item)
 
 
 def infer_text_patterns(tree: Node) -> list[str]:
@@ -191,13 +217,13 @@ def _read_string(expression: Node) -> str | None:
 # ----------------------------------------------------------------------
 # Tell whether a query can see the text of the log's lines, which costs far more than their times and places.
 #
-# A wrong answer shows no secret: the rows for a query that cannot see the text have none, not one that is unmasked.
+# A wrong answer cannot reveal a secret, because the rows for a query that needs no text are loaded without any text.
 
 
 def may_see_text(tree: Node) -> bool:
     """Return False only if the answer to the query with this syntax tree does not depend on `log.text`.
 
-    It must have no views or macros of the user, into which the tree gives no look.
+    The query must have no views or macros of the user, which its syntax tree does not show.
     """
     nodes = [*list_nodes(tree)]
     sources = [node[key] for node in nodes if "class" not in node for key in _list_source_keys(node)]

@@ -49,6 +49,7 @@ def explain_typed_times(store: Store, known: TimeContext, texts: Iterable[str | 
     for text in typed:
         at = parse_time(text, known)
         others = [reading for reading in list_readings(at, zone) if abs(reading - at) > 1]
+        # When daylight saving time ends, a time occurs twice.  A time with an offset means the same in every zone.
         has_no_offset = at != parse_time(text, known._replace(zone=NOWHERE))
         if others and has_no_offset and is_in_logs(others[0], known):
             logger.warning(

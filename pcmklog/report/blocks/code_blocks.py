@@ -31,8 +31,11 @@ def split_code(text: str) -> Iterator[tuple[str, str]]:
     """Yield the pieces of a text, each with its language if it is code; the first is prose, and may be empty."""
     first, *pieces = BLOCK.split(text)
     yield first, ""
-    for _, language, code, prose in batched(pieces, 4, strict=True):
-        yield from (piece for piece in ((code, language or SHELL), (prose, "")) if piece[0])
+    for _fence, language, code, prose in batched(pieces, 4, strict=True):  # the groups of `BLOCK`, and the text after
+        if code:
+            yield code, language or SHELL
+        if prose:
+            yield prose, ""
 
 
 def omit_code(text: str) -> str:

@@ -1,4 +1,13 @@
-"""Word what was done outside the incidents, for the post-mortem's keys `planned_work`, `planned` and `other_stops`."""
+"""Describe what was done to the cluster outside the incidents, for three keys of the post-mortem.
+
+- `planned_work` has an entry for each piece of *work*, which is a recognised procedure such as a rolling restart.
+  A *misstep* is a deviation from that procedure.
+- `planned` has the planned stops of services and nodes.
+- `other_stops` has the remaining stops that belong to no incident.
+
+The *order* of a stop is the command, configuration change or restart that requested it.  `incidents/impact/stops.py`
+selects the work and the stops.  `may_quote` says whether a log line may appear in the report.
+"""
 
 from collections.abc import Iterator, Sequence
 from math import inf
@@ -56,7 +65,7 @@ MAX_COMMANDS, MAX_COMMAND_CHARACTERS = 2, 120  # in one sentence; the steps of a
 
 def describe_work(stops: Stops, may_quote: LineFilter) -> list[WorkEntry]:
     """Return the key `planned_work`."""
-    return [_write_work_entry(stops.store, told, may_quote) for told in stops.work]
+    return [_write_work_entry(stops.store, reported, may_quote) for reported in stops.work]
 
 
 def describe_planned(stops: Stops, may_quote: LineFilter) -> list[Entry]:
@@ -74,7 +83,7 @@ def describe_others(stops: Stops, may_quote: LineFilter) -> list[Entry]:
 
 
 def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork], may_quote: LineFilter) -> list[Entry]:
-    proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
+    proofs = iter(store.evidences([stop.order.proof for stop in stops if stop.order], most=1))
     entries: list[Entry] = []
     for stop in stops:
         lines = [*map(build_evidence_row, next(proofs) if stop.order else ())]
@@ -113,9 +122,10 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
 
 
 def _describe_interruption(row: Row) -> str:
-    """Return the sentences on one service.  An outage with any reservation is worded like that of an incident."""
+    """Return the sentences on one service.  Only an orderly stop with known times has the short form."""
     is_orderly = row.cause == "stopped" and row.role == "started" and not (row.is_partial or row.is_removed)
-    if not (is_orderly and row.ended and row.target and row.is_end_seen and has_exact_begin(row)):
+    is_fully_known = row.ended and row.target and row.is_end_seen and has_exact_begin(row)
+    if not (is_orderly and is_fully_known):
         return describe_outage(ServiceDown(outage=row, **cite("logged", row.began_proof)))
     length = spell_duration(count_seconds(row.began, row.ended))
     period = f"from {clock(row.began)} to {clock(row.ended)}"
@@ -123,15 +133,17 @@ def _describe_interruption(row: Row) -> str:
 
 
 def _describe_occasion(store: Store, stop: Stop) -> Iterator[str]:
-    """Yield what went with a stop that has no order."""
-    for row in stop.outages[:1] if stop.order is None else ():
-        away = find_absence(store, row.target, row.began) if row.target else None
-        if find_shutdown(store, row.source, row.began):
-            yield f"The cluster was being stopped on {row.source}."
-        elif away and away.rejoined and 0 <= row.began - away.rejoined <= FAILBACK_S:
-            yield f"{row.target} had just rejoined."
-        elif gone := [left.node for left in read_absences(store) if 0 <= row.began - left.noticed <= REACTION_S]:
-            yield f"{listing(gone)} had just left the cluster."
+    """Yield what happened to the nodes just before a stop, if no logged request explains the stop."""
+    if stop.order is not None or not stop.outages:
+        return
+    row = stop.outages[0]
+    away = find_absence(store, row.target, row.began) if row.target else None
+    if find_shutdown(store, row.source, row.began):
+        yield f"The cluster was being stopped on {row.source}."
+    elif away and away.rejoined and 0 <= row.began - away.rejoined <= FAILBACK_S:
+        yield f"{row.target} had just rejoined."
+    elif gone := [left.node for left in read_absences(store) if 0 <= row.began - left.noticed <= REACTION_S]:
+        yield f"{listing(gone)} had just left the cluster."
 
 
 def _describe_holds(store: Store, stop: Stop) -> list[str]:
@@ -141,11 +153,9 @@ def _describe_holds(store: Store, stop: Stop) -> list[str]:
 
 
 def _is_step_of(row: Row, move: Row) -> bool:
-    """Return whether a promoted role went along with a service, within the downtime of that."""
-    is_along = (row.role, move.role) == ("promoted", "started") and (row.source, row.target) == (
-        move.source,
-        move.target,
-    )
+    """Return whether `row` is a promoted role that moved together with a service, during that service's downtime."""
+    has_same_nodes = (row.source, row.target) == (move.source, move.target)
+    is_along = row.role == "promoted" and move.role == "started" and has_same_nodes
     return bool(is_along and row.ended and move.ended and move.began <= row.began and row.ended <= move.ended)
 
 
@@ -167,16 +177,16 @@ def _describe_order(order: Order | None) -> str:
     return f"{opening} {order.user or 'somebody'} changed the configuration with {order.tool}: {edits}."
 
 
-def _write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> WorkEntry:
+def _write_work_entry(store: Store, reported: ToldWork, may_quote: LineFilter) -> WorkEntry:
     """Return the entry of a piece of work.  It quotes only the lines that pass `may_quote`."""
-    work = told.work
-    ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
+    work = reported.work
+    ended = max([work.ended, *filter(None, (row.ended for row in reported.outages))])
     unobserved = _list_unobserved(store, work)
     with told_on(work.began):
         period, groups = _describe_period(work, ended), _group_steps(work)
         acts = [describe_steps(group) + _cite_commands(store, group, may_quote) for group in groups]
         record = _write_sentences(period, [*acts, *_describe_ends(work, groups)])
-        cost = [*_describe_halts(work), *_describe_cost(store, told), *map(_describe_unobserved, unobserved)]
+        cost = [*_describe_halts(work), *_describe_cost(store, reported), *map(_describe_unobserved, unobserved)]
         facts = [full_stop(capitalize_clause(describe_misstep(misstep))) for misstep in work.missteps]
         text = " ".join((record, *cost, *facts))
         brief = " ".join((_write_sentences(period, [*map(describe_steps, groups)]), *facts))
@@ -188,10 +198,10 @@ def _write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wo
         "began": format_iso(work.began) or "",
         "ended": format_iso(ended) or "",
         "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
-        "outcome": told.outcome,
-        "is_minor": told.is_minor,
-        "downtime_s": length.seconds if (length := measure_downtime(told.list_summed())) else 0.0,
-        "incidents": [incident.id for incident in told.incidents],
+        "outcome": reported.outcome,
+        "is_minor": reported.is_minor,
+        "downtime_s": length.seconds if (length := measure_downtime(reported.list_summed())) else 0.0,
+        "incidents": [incident.id for incident in reported.incidents],
         "steps": steps,
         "deviations": [*map(describe_misstep, work.missteps)],
         "actions": _advise_completion(store, work),
@@ -204,7 +214,7 @@ def _write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wo
 def _group_steps(work: Work) -> list[list[WorkStep]]:
     """Return the steps that an entry mentions, by their kind and in order of time."""
     kinds = {*work.procedure.marks, *MODES, "disabled", "reboot", "stop"}
-    if work.select("stop"):  # it names the nodes
+    if work.select("stop"):  # these steps say more, because they name the nodes
         kinds.discard("all-stopped")
     if work.select("reboot"):  # it includes the stop and the start
         kinds.discard("stop")
@@ -217,7 +227,7 @@ def _cite_commands(store: Store, steps: Sequence[WorkStep], may_quote: LineFilte
     proofs = {step.command.subject: step.command.proof for step in steps if step.command}
     if not proofs or len(proofs) > MAX_COMMANDS or max(map(len, proofs)) > MAX_COMMAND_CHARACTERS:
         return ""
-    lines = (line for own in store.evidences([*proofs.values()], most=1) for line in own)
+    lines = (line for evidence in store.evidences([*proofs.values()], most=1) for line in evidence)
     if not all(may_quote(build_evidence_row(line)) for line in lines):
         return ""
     return f" after {listing(f'"{command}"' for command in proofs)}"
@@ -278,25 +288,28 @@ def _describe_no_outage(store: Store, work: Work) -> str:
     return "The logs show no outage."
 
 
-def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
+def _describe_cost(store: Store, reported: ToldWork) -> Iterator[str]:
     """Yield what was down, and for how long the cluster did not manage the services."""
-    merged = merge_outages(told.outages)
+    merged = merge_outages(reported.outages)
     if lasting := [row for row in merged if row.ended is None]:
         names = list_first(sorted({row.resource for row in lasting}, key=natural), MAX_SERVICES)
         yield f"Pacemaker stopped {names} at {clock(lasting[0].began)}."
     left = {row.resource for row in lasting}
     services = [*group_rows((row for row in merged if row.resource not in left), "resource").values()]
-    has_moved = any(misstep.kind == "restored-value" for misstep in told.work.missteps)  # so clients may still miss it
+    # After such a misstep, clients may still miss a service that the cluster reports as running.
+    has_moved = any(misstep.kind == "restored-value" for misstep in reported.work.missteps)
     lead = "As the cluster saw it, service" if has_moved else "Service"
     yield from (f"{lead} {_describe_downtime(rows)}." for rows in services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
-    if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
+    if holds := reported.work.select("maintenance") or reported.work.select("unmanaged"):
         yield from _describe_maintenance(holds)
         if any(row.earliest is None and row.ended for row in merged):
             yield "Any downtime in that period is not counted."
-    elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
-        yield _describe_no_outage(store, told.work)
+    elif not (
+        merged or reported.incidents or _overlaps_outage(store, reported.work) or _list_unobserved(store, reported.work)
+    ):
+        yield _describe_no_outage(store, reported.work)
 
 
 def _describe_maintenance(holds: Sequence[WorkStep]) -> Iterator[str]:
@@ -306,7 +319,7 @@ def _describe_maintenance(holds: Sequence[WorkStep]) -> Iterator[str]:
         yield f"The cluster did not manage {what} for {spell_duration(until - holds[0].ts)}."
 
 
-def _is_beside_outage(store: Store, work: Work) -> bool:
+def _overlaps_outage(store: Store, work: Work) -> bool:
     """Return whether any service was down during a piece of work or right after it, for whatever reason."""
     down = list_down_meanwhile(list_interrupted(store), work.began, work.ended + STEP_REACTION_S)
     return bool(down or work.select("all-stopped"))
@@ -322,7 +335,7 @@ def _describe_downtime(rows: Sequence[Outage]) -> str:
 
 def _write_steps(store: Store, work: Work, may_quote: LineFilter) -> list[Entry]:
     """Return the record of the work: each step and its end, with the command where a log has it."""
-    rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
+    rows: dict[tuple[str, int], tuple[float, int | Line]] = {}  # the time and proof, once for each text and second
     commands = set()
     for step in work.steps:
         if typed := step.command:
@@ -348,6 +361,7 @@ def _advise_completion(store: Store, work: Work) -> list[str]:
     for misstep in (misstep for misstep in work.missteps if misstep.is_open):
         node = next((row.name for row in store.table("node") if row.name == misstep.values.get("node")), None)
         place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))
-        steps = (render_step(store, place, own.step, own.values) for own in list_misstep_remedies(store, misstep))
+        remedies = list_misstep_remedies(store, misstep)
+        steps = (render_step(store, place, remedy.step, remedy.values) for remedy in remedies)
         actions += (Action(step, (node,)) for step in steps if step)
     return [action.step.text for action in plan_actions(actions, read_final_state(store)).actions] if actions else []

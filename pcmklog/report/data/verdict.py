@@ -1,4 +1,8 @@
-"""The key `verdict`: the first incident, or else the result with its particulars."""
+"""Write the report's key `verdict`: what happened, what to do next, and what is not known.
+
+`write_verdict` drafts it from the findings.  Once the rest of the report exists, `complete_verdict` adds the sentences
+about the first incident or, if there is no incident, the overall result and the facts that support it.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -43,7 +47,7 @@ def _name_other_incidents(incidents: Sequence[Row]) -> Iterator[str]:
 
 
 def _list_particulars(report: Row, result: Result) -> Iterator[str]:
-    """Yield what a result without a fault rests on."""
+    """Yield the facts that support the result of a report without a fault."""
     if left := facts.get_section(report, "present").get("left_down"):
         yield f"{list_first(left, MAX_SERVICES)} stopped, and no later start is seen."
     for line in facts.get_rows(report, "open_lines")[:1]:
@@ -52,7 +56,7 @@ def _list_particulars(report: Row, result: Result) -> Iterator[str]:
         yield f"{line['daemon']}{where}{when}: {full_stop(line['text'])}"
     if list_leading_traps(report):
         yield f"Configuration: {report['checks']['summary']}."
-    if facts.has_no_logs(report):  # what a command answered
+    if facts.has_no_logs(report):  # the input is only the output of a command
         yield from (row["title"] for row in facts.get_rows(report, "findings")[:MAX_REMARKS])
     found = [row["status"] for row in facts.get_rows(report, "invariants")]
     if "holds" in found and result.mood == "healthy" and not facts.is_excerpt(report):
@@ -97,7 +101,7 @@ def write_verdict(
 ) -> Verdict:
     """Return the verdict on the faults of a cluster; `sections` has `questions` and `unread`.
 
-    It has a sentence only for a fault that is no incident.  `report/data/verdict.py` adds all others.
+    It has a sentence only for a fault that is no incident.  `complete_verdict` adds all others.
     """
     roots = list_root_causes(findings, [report.incident for report in reports])
     if reports:
@@ -122,7 +126,7 @@ def _get_lead(finding: Finding) -> str:
 
 
 def _list_unknown(findings: Sequence[Finding], sections: Row) -> Iterator[str]:
-    """What the bundle lacks for a whole account."""
+    """Yield what the bundle lacks, and the questions that its logs cannot answer."""
     for finding in findings:
         if causes.is_about_bundle(finding):
             yield _get_lead(finding)
@@ -131,9 +135,9 @@ def _list_unknown(findings: Sequence[Finding], sections: Row) -> Iterator[str]:
             yield f"what the CIB in {note['path']} says, because it could not be read"
     cases: dict[str, list[str]] = {}
     for case in sections.get("questions") or ():
-        # An answer with lines is known as far as the logs go: that they end before the recovery is no open question.
-        open_ = (row for row in case["answers"] if row["verdict"] == "unknown" and not row.get("evidence"))
-        lacking = [row["indirect"] for row in open_]
+        # An unknown answer with evidence is not an open question.  For example, the logs may end before the recovery.
+        unanswered = (row for row in case["answers"] if row["verdict"] == "unknown" and not row.get("evidence"))
+        lacking = [row["indirect"] for row in unanswered]
         if lacking:
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():

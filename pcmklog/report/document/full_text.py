@@ -1,4 +1,13 @@
-"""Arrange the complete text report.  It has the parts of the post-mortem in the same order."""
+"""Arrange the complete text report.  It has the parts of the post-mortem in the same order.
+
+`report/parts/` writes the parts, and this module only selects and orders them.  An `Account` holds the texts of one
+incident.  There are four layouts:
+
+- without an incident (in `build_full_text`);
+- for an input so short that each line is explained, which `excerpt.has_account` reports (`_write_short_input`);
+- for one main incident, perhaps with some small ones (`_write_single`);
+- for several main incidents (`_write_several`).
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -101,7 +110,7 @@ def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: 
     yield from short_input.write_other_evidence(first)
     yield from excerpt.write_account(writer)
     yield from _write_related(first, details=details)
-    yield from write_actions(writer, [first], minor={other_incidents.name_by_id(own): own for own in others})
+    yield from write_actions(writer, [first], minor={other_incidents.name_by_id(other): other for other in others})
     yield from proof.write_ruled_out(first, has_ours=details)
 
 
@@ -120,7 +129,7 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
     yield from _write_proof(account, has_timeline=not details)
     yield from excerpt.write_account(writer)
     yield from _write_related(account, details=details)
-    yield from write_actions(writer, [account], minor={other_incidents.name_by_id(own): own for own in small})
+    yield from write_actions(writer, [account], minor={other_incidents.name_by_id(other): other for other in small})
     yield from proof.write_notes_on(account)
     yield from proof.write_doubts(account)
     yield from proof.write_ruled_out(account, has_ours=details)
@@ -159,9 +168,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
     totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
     totals = authored.choose_part(writer, writer.noted, "impact", totals)
     yield from make_section(headings.ALL_INCIDENTS, [*totals, *overview.write_incident_table(writer, accounts)])
-    others = [own for own in accounts[1:] if own.has_notes or own.row.get("open") or count <= MAX_EXPLAINED]
-    others.sort(key=lambda account: not account.has_notes)
-    for account in (first, *others[: max(MAX_EXPLAINED - 1, sum(own.has_notes for own in others))]):
+    for account in (first, *_select_explained(accounts[1:], count)):
         heading = overview.name_section(account)
         yield from make_section(heading, _write_one_of_several(account, is_first=account is first, details=details))
     yield from overview.write_other_interruptions(writer)
@@ -170,6 +177,18 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))
     yield from authored.write_remarks(writer, writer.noted)
     yield from proof.write_case_doubts(writer)
+
+
+def _select_explained(others: Sequence[Account], incident_count: int) -> list[Account]:
+    """Return the further incidents that get a section: all with an author's notes, and then as many others as fit.
+
+    If the report has too many incidents to explain all, only those that are still open qualify without notes.
+    """
+    all_fit = incident_count <= MAX_EXPLAINED
+    noted = [account for account in others if account.has_notes]
+    rest = [account for account in others if not account.has_notes and (account.row.get("open") or all_fit)]
+    room = max(MAX_EXPLAINED - 1 - len(noted), 0)  # the first incident takes one section
+    return [*noted, *rest[:room]]
 
 
 def _write_one_of_several(account: Account, *, is_first: bool, details: bool) -> Iterator[Block]:

@@ -1,7 +1,8 @@
 """Arrange the summary that `pcmklog analyze` prints, which is meant to fit on one screen.
 
-It has the record, a proven cause or else the comparisons, and the steps.  Timelines are left to the reports, and
-`full_text.py` arranges the complete text.
+For the most urgent incident, it shows what happened, the proven cause or else comparisons that help to find the cause,
+and the next steps.  It has no timeline.  `report/parts/` writes the parts, in which an `Account` holds the texts of one
+incident.  `full_text.py` arranges the complete text report.
 """
 
 from collections.abc import Iterator, Sequence

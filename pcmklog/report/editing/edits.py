@@ -1,5 +1,9 @@
 """Apply an author's edits to the finished post-mortem.  An edit changes its own unit and nothing else.
 
+A *unit* is a section, paragraph, list item or table row with a key (see `units.py`).  An edit removes or replaces the
+unit with its key, or adds text before or after that unit.  `list_changes` does the reverse, and derives the edits from
+two versions of a document.
+
 assets/edited-copy.js shows the same edits in the HTML report.
 """
 
@@ -122,22 +126,25 @@ def list_changes(old: Unit, new: Unit) -> Iterator[PartEdit]:
 
 
 def _pair_children(old: Unit, new: Unit) -> dict[str, Unit]:
-    """Return the old version of each new child that has one, by the new child's key."""
-    signs: Sequence[Callable[[Unit], Hashable]] = (_identify_content, _identify_place, _identify_role)
+    """Return the old version of each new child that has one, by the new child's key.
+
+    Children are paired first by equal content, then by equal key, and last by being the same kind of unit.
+    """
+    criteria: Sequence[Callable[[Unit], Hashable]] = (_identify_content, _identify_place, _identify_role)
     partners: dict[str, Unit] = {}
-    for sign in signs:
+    for identify in criteria:
         taken = {partner.key for partner in partners.values()}
         free = defaultdict[tuple[object, Hashable], list[Unit]](list)
         for child in (child for child in reversed(old.children) if child.key not in taken):
-            free[type(child.part), sign(child)].append(child)
+            free[type(child.part), identify(child)].append(child)
         for child in (child for child in new.children if child.key not in partners):
-            if candidates := free[type(child.part), sign(child)]:
+            if candidates := free[type(child.part), identify(child)]:
                 partners[child.key] = candidates.pop()
     return partners
 
 
 def _identify_content(unit: Unit) -> Hashable:
-    return unit.incident or tuple(text for own in unit.walk() for text in spell_unit(own))
+    return unit.incident or tuple(text for inner in unit.walk() for text in spell_unit(inner))
 
 
 def _identify_place(unit: Unit) -> Hashable:

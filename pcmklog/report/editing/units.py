@@ -1,7 +1,8 @@
 """Divide the customer's post-mortem into the units that an author can edit, and give each unit a key.
 
-A key consists of the headings above the unit, and the unit's citation or first words.  It has no times, so it is the
-same in every time zone.  The author edits a unit as plain text, which `spell_unit` writes and `read_blocks` reads.
+A key consists of the headings above the unit, and the unit's citation or first words, as in `Timeline > n1/messages:7`.
+It has no times, so it is the same in every time zone.  The author edits a unit as plain text, which `spell_unit` writes
+and `read_blocks` reads.
 """
 
 import re

@@ -1,7 +1,8 @@
 """Build the chart of a whole bundle from its timeline.
 
-Each entry is a tick in one row.  The bars behind the ticks show the states between the entries, and come from the
-same code as those in the chart of an incident.
+The chart has a *lane* for each service and node, and each lane has one or more rows, which are called *tracks*.  Each
+timeline entry is a *tick* in one row.  The bars behind the ticks show the states between the entries, and come from the
+same code as those in the chart of an incident.  If there are too many ticks or bars, neighbours are *folded* into one.
 """
 
 from collections import defaultdict
@@ -124,6 +125,7 @@ class _ClusterChart:
         return [LaneDraft("service", None, [track]) for track in tracks if track.periods or track in used]
 
     def _is_eventful(self, service: str) -> bool:
+        """Return whether anything other than a start happened to a service."""
         entries = self._entries.get(RowAddress("service", service, "service"), ())
         return any(entry.kind != "service-started" for entry in entries)
 
@@ -171,7 +173,7 @@ class _ClusterChart:
     def _build_node_lane(self, node: str) -> LaneDraft:
         store, frame = self._store, self._frame
         membership = build_membership_track(store, node, frame)
-        membership.periods = [*map(self._calm_quorum, membership.periods)]
+        membership.periods = [*map(self._unmark_orderly_quorum_loss, membership.periods)]
         # The entries of the request and the result are ticks, so the bar between them needs no label.
         phases = (attempt.phase for attempt in select_attempts(store, frame) if attempt.target == node)
         waits = [
@@ -184,7 +186,7 @@ class _ClusterChart:
         ]
         return LaneDraft("node", node, [membership, *(track for track in tracks if track.periods or track.details)])
 
-    def _calm_quorum(self, period: Period) -> Period:
+    def _unmark_orderly_quorum_loss(self, period: Period) -> Period:
         """Return a loss of quorum without red if only orderly stops led to it."""
         if period.is_fault and not has_lost_node(self._store, Frame(period.began, period.ended).widen(SAME_MOMENT_S)):
             return period._replace(is_fault=False)
@@ -209,13 +211,17 @@ class _ClusterChart:
 class Position(NamedTuple):
     """The times of an item, and what the items with which it can be merged have in common."""
 
-    sort: Hashable
+    category: Hashable
     began: float
     ended: float
 
 
 def group_neighbours[Item](items: Sequence[Item], locate: Callable[[Item], Position], most: int) -> list[list[Item]]:
-    """Return at most `most` groups, or else one for each sort.  A group has the short items of one time step."""
+    """Group the items of the same category that are close in time, so that at most `most` groups remain if possible.
+
+    Time is divided into steps, whose length doubles until there are few enough groups.  An item that lasts for a whole
+    step or longer stays alone.
+    """
     if len(items) <= most:
         return [[item] for item in items]
     positions = [*map(locate, items)]
@@ -223,8 +229,8 @@ def group_neighbours[Item](items: Sequence[Item], locate: Callable[[Item], Posit
     length, step = max(position.ended for position in positions) - first, FIRST_STEP_S
     while True:
         groups: dict[Hashable, list[Item]] = {}
-        for place, (sort, began, ended) in enumerate(positions):
-            key = (sort, (began - first) // step) if ended - began < step else place
+        for place, (category, began, ended) in enumerate(positions):
+            key = (category, (began - first) // step) if ended - began < step else place
             groups.setdefault(key, []).append(items[place])
         if len(groups) <= most or step > length:
             return [*groups.values()]
@@ -253,7 +259,8 @@ def _fold_periods(tracks: Sequence[Track], most: int) -> None:
     for track in tracks:
         track.periods = []
     for group in groups:
-        group[0][0].periods.append(_merge_periods([period for _, period in group]))
+        track, _ = group[0]
+        track.periods.append(_merge_periods([period for _, period in group]))
 
 
 def _merge_periods(periods: Sequence[Period]) -> Period:

@@ -1,4 +1,10 @@
-"""Show the startup or shutdown that went wrong: its broken order, and a good one to compare it with."""
+"""Draw the steps of a startup or shutdown that happened in the wrong order, and a good sequence for comparison.
+
+In a *broken order*, the step `then` did not wait for the step `first`.  For example, Pacemaker started a file system
+(`then`) before the iSCSI service was ready (`first`).  The chart shows this as an arrow between the two steps.
+
+The comparison is a further lane with a good sequence, whose times are shifted to line up with the failed sequence.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -32,9 +38,12 @@ def find_record(store: Store, row: Row) -> SequenceRecord:
     """Return a sequence of the report in the store of its cluster, which numbers its sequences differently."""
     began = parse_time(row["began"])
     near = index_sequences(store).select(row["node"], Frame(began, began).widen(REPORT_RESOLUTION_S))
-    return min(
-        near, key=lambda record: (record.kind != row["kind"], abs(record.began - began), record.name != row["id"])
-    )
+
+    def rank(record: SequenceRecord) -> tuple[bool, float, bool]:
+        is_other_kind, has_other_id = record.kind != row["kind"], record.name != row["id"]
+        return is_other_kind, abs(record.began - began), has_other_id
+
+    return min(near, key=rank)
 
 
 def list_units(case: IncidentContext, node: str) -> list[list[str]]:
@@ -49,8 +58,9 @@ def draw_broken_order(
     """Return an arrow from the step that came too late, or never, back to the step that needed it."""
     record = find_record(store, sequence)
     steps = _map_steps(sequence, record, frame, list_late_steps(store, record, broken))
-    # An arrow between two known times says more, so those orders come first.
-    for order in sorted((one for one in broken if one["then"] in steps), key=lambda one: one["first"] not in steps):
+    drawable = [order for order in broken if order["then"] in steps]
+    drawable.sort(key=lambda order: order["first"] not in steps)  # an arrow between two known times says more
+    for order in drawable:
         late, early = _locate_order(record, steps, order, lane, frame)
         if late.at < early.at:
             continue
@@ -86,16 +96,15 @@ def _mark_late(sequence: WaterfallSequence, late: Anchor, frame: Frame) -> None:
 
 
 def _find_bar(track: Track, at: float) -> Period | None:
-    return next(
-        (one for one in track.periods if one.began - REPORT_RESOLUTION_S <= at <= one.ended + REPORT_RESOLUTION_S), None
-    )
+    margin = REPORT_RESOLUTION_S
+    return next((bar for bar in track.periods if bar.began - margin <= at <= bar.ended + margin), None)
 
 
 def _map_steps(
     sequence: WaterfallSequence, record: SequenceRecord, frame: Frame, later: Sequence[Step] = ()
 ) -> dict[str, Period]:
     """Return the steps of a sequence and some `later` ones by their names, as far as they lie in a frame."""
-    steps = {one.step: Period("event", one.ts, one.ts, [[one.step]], one.event, record.node) for one in later}
+    steps = {late.step: Period("event", late.ts, late.ts, [[late.step]], late.event, record.node) for late in later}
     for step in sequence["steps"]:
         if line := step["evidence"]:
             name, at = step["step"], parse_time(step["at"])
@@ -128,11 +137,11 @@ def _choose_step_track(sequence: SequenceRecord, name: str, lane: LaneDraft) -> 
     subject = step.daemon if step else name.partition(" ")[0].lower()
     is_of_pacemaker = subject == "pacemaker" or get_family(subject) == "pacemaker"
     if step or is_of_pacemaker or subject in ("corosync", "cman"):
-        children = (one for one in lane.tracks if one.kind == "daemon" and one.names != ("pacemakerd",))
-        child = next((one for one in children if one.names[0] in name.split()), None)
+        children = (track for track in lane.tracks if track.kind == "daemon" and track.names != ("pacemakerd",))
+        child = next((track for track in children if track.names[0] in name.split()), None)
         return child or lane.ensure_track("pacemaker" if is_of_pacemaker else "corosync")
-    own = (one for one in lane.tracks[1:] if any(name_step(sequence, subject) == name for subject in one.names))
-    return next(own, None) or lane.add_track(Track("unit", capitalize([name]), [], (name,)))
+    matching = (track for track in lane.tracks[1:] if any(name_step(sequence, unit) == name for unit in track.names))
+    return next(matching, None) or lane.add_track(Track("unit", capitalize([name]), [], (name,)))
 
 
 def draw_comparison(
@@ -146,14 +155,15 @@ def draw_comparison(
     # A restart of Pacemaker alone is aligned with Pacemaker's part of the good sequence.
     shift = bad.began - (find_pacemaker_start(case.store, good)[0] if bad.layers == "pacemaker" else good.began)
     span = find_span(case.store, good)
-    own = Frame(max(frame.since - shift, span.since), min(frame.until - shift, span.until - REPORT_RESOLUTION_S))
-    if own.since >= own.until or not frame.overlaps(bad.began, bad.began):
+    since, until = max(frame.since - shift, span.since), min(frame.until - shift, span.until - REPORT_RESOLUTION_S)
+    good_frame = Frame(since, until)
+    if good_frame.since >= good_frame.until or not frame.overlaps(bad.began, bad.began):
         return None
-    lane = LaneDraft("comparison", good.node, [build_membership_track(case.store, good.node, own)])
-    lane.tracks += _list_counterparts(case, good.node, failing, own, is_order=bool(waterfall["broken"]))
-    steps = _map_steps(column, good, own)
+    lane = LaneDraft("comparison", good.node, [build_membership_track(case.store, good.node, good_frame)])
+    lane.tracks += _list_counterparts(case, good.node, failing, good_frame, is_order=bool(waterfall["broken"]))
+    steps = _map_steps(column, good, good_frame)
     orders = (order for order in waterfall["broken"][:1] if order["first"] in steps and order["then"] in steps)
-    ends = (_locate_order(good, steps, order, lane, own) for order in orders)
+    ends = (_locate_order(good, steps, order, lane, good_frame) for order in orders)
     arrows = [_draw_correct_order(good, first, then, shift) for first, then in ends if first.at <= then.at]
     if not lane.tracks[1:] or (good.kind == "shutdown" and not arrows):
         return None
@@ -182,8 +192,10 @@ def _list_counterparts(
     faulty = [track for track in failing.tracks if track.list_faults()]
     kinds = {"pacemaker" if track.kind == "daemon" else track.kind for track in faulty}
     has_unit = failing.find_track("unit") is not None
-    if not (is_order and has_unit and "resource" in kinds):
-        yield from (drop_details(one) for one in build_daemon_tracks(case.store, node, frame) if one.kind != "daemon")
+    is_between_unit_and_resource = is_order and has_unit and "resource" in kinds
+    if not is_between_unit_and_resource:
+        daemons = build_daemon_tracks(case.store, node, frame)
+        yield from (drop_details(track) for track in daemons if track.kind != "daemon")
     yield from build_unit_tracks(case.store, node, list_units(case, failing.node or ""), frame)
     names = (strip_instance(name) for track in faulty if track.kind == "resource" for name in track.names)
     yield from build_resource_tracks(case.store, node, [Subject(name, (name,)) for name in names], frame)

@@ -21,7 +21,10 @@ SERVICE_STATES = {"state": WELL, "fault": DOWN, "planned": DOWN}
 def draw_picture(
     frame: Frame, drafts: Iterable[LaneDraft], estimates: Sequence[float], incident: plain.Incident
 ) -> plain.Picture | None:
-    """Return None if nothing is out of order.  `estimates` are the times at which `impact` lets the outages begin."""
+    """Return the picture of an incident, or None if no node or service is degraded or down.
+
+    `estimates` are the times that the key `impact` reports as the beginnings of the outages.
+    """
     lanes: list[plain.Lane] = []
     for draft in drafts:
         if draft.kind == "service":
@@ -42,6 +45,7 @@ def draw_picture(
 
 
 def _list_service_states(track: Track, estimates: Sequence[float]) -> Iterator[tuple[Period, str]]:
+    """Yield the states of a service.  If an outage has no exact beginning, the state is unknown until the estimate."""
     for bar in track.periods:
         yield bar, SERVICE_STATES.get(bar.kind or "", UNKNOWN)
         inside = [at for at in estimates if bar.began <= at < bar.ended]
@@ -55,10 +59,10 @@ def _list_node_states(lane: LaneDraft) -> Iterator[tuple[Period, str]]:
     rated = [(bar, bar.condition or (DEGRADED if bar.shows_fault else WELL)) for bar in lane.tracks[0].periods]
     if not rated:
         yield Period("state", -inf, inf, label("The logs do not show the node as a member")), UNKNOWN
-    yield from (pair for pair in rated if pair[1] == WELL)
+    yield from ((bar, state) for bar, state in rated if state == WELL)
     if pacemaker := lane.find_track("pacemaker"):
         yield from ((bar, DEGRADED) for bar in pacemaker.list_faults())
-    yield from (pair for pair in rated if pair[1] != WELL)
+    yield from ((bar, state) for bar, state in rated if state != WELL)
 
 
 def _write_bars(frame: Frame, states: Iterable[tuple[Period, str]]) -> list[plain.Bar]:

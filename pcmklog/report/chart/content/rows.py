@@ -1,4 +1,8 @@
-"""Draw the phases of the timeline as the rows of a node: its membership, host, units, resources and fencing."""
+"""Draw the phases of the timeline as the rows of a node: its membership, host, units, resources and fencing.
+
+A `Phase` is a span of time in one state, such as a running resource.  `phases.toml` gives each kind of phase its colour
+and labels, which makes it a `Period`: one bar of the chart.  A `Track` is a row of such bars.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
@@ -62,7 +66,8 @@ def draw_phase(phase: Phase) -> Period:
     values["task"] = TASK_NAMES.get(phase.name, phase.name.capitalize())
     if phase.ended - phase.began < inf:
         values["length"] = abbreviate(phase.ended - phase.began)
-    labels = label(*(text for text in style.labels if values.keys() >= {*PLACEHOLDER.findall(text)}), **values)
+    fillable = (text for text in style.labels if values.keys() >= {*PLACEHOLDER.findall(text)})
+    labels = label(*fillable, **values)
     _, began, ended, proof, node, *_ = phase
     return Period(style.look, began, ended, labels, proof, node, style.is_fault, phase.is_estimate, style.condition)
 
@@ -126,7 +131,7 @@ def build_unit_tracks(
 
 
 def build_resource_tracks(store: Store, node: str, subjects: Iterable[Subject], frame: Frame) -> list[Track]:
-    """Return the rows of the subjects that ran or had an operation on a node.  Those with one course share a row."""
+    """Return the rows of the subjects that ran or had an operation on a node.  Rows that look alike are merged."""
     tracks = (_build_resource_track(store, node, subject, frame) for subject in subjects)
     groups = group_alike(track for track in tracks if track.periods)
     return [merge_tracks(group, frame) for group in groups[:MAX_RESOURCE_ROWS]]
@@ -158,6 +163,7 @@ def build_fencing_tracks(node: str, attempts: Iterable[Attempt], frame: Frame) -
     """Yield the row of some attempts, and further rows if they overlap, so that none hides the result of another."""
     rows: list[list[Attempt]] = [[] for _ in range(MAX_FENCING_ROWS)]
     for attempt in sorted(attempts, key=lambda attempt: attempt.phase.ended):
+        # Use the first row that is free.  If none is, use the row that ends first, and shorten the bar to fit.
         ends = [row[-1].phase.ended if row else -inf for row in rows]
         free = next((place for place, end in enumerate(ends) if end <= attempt.phase.began), ends.index(min(ends)))
         phase = attempt.phase._replace(began=max(attempt.phase.began, ends[free]), node=node)

@@ -1,4 +1,10 @@
-"""The rows of services, which show where each ran and when it was down, and the bands of the outages."""
+"""Draw the rows of services, which show where each service ran and when it was down.
+
+A *place* is a bar with the nodes on which a service ran, such as "On db1".  The bars of outages are painted over the
+places.  A *band* is a period in which at least one of several services was down.
+
+An outage has a `claim` if it belongs to the chart's incident.  In the chart of an incident, no other outage is red.
+"""
 
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
@@ -70,6 +76,7 @@ def _show_in_incident(case: IncidentContext, downtime: Downtime, claim: ServiceD
     if is_stopped or case.is_still_down(outage):
         until = max(find_extent(case.store).until, outage.latest)
         return ShownOutage(downtime, until, proof, is_still_down=True, claim=claim)
+    # The logs show neither a recovery nor that the service stayed down, so the bar ends at the last evidence.
     last_sign = max(filter(None, (outage.latest, outage.stopped, outage.requested, outage.fenced)))
     return ShownOutage(downtime, last_sign, proof, claim=claim)
 
@@ -88,7 +95,10 @@ def _select_outages(
 def build_service_lanes(
     case: IncidentContext, services: Sequence[Subject], bystanders: Sequence[Subject], frame: Frame
 ) -> list[LaneDraft]:
-    """Return a lane for each service.  Services with the same course share a lane, and so do those beyond the first."""
+    """Return a lane for each service.  Services with the same history share a lane, as do those beyond the limit.
+
+    `bystanders` are further services, which are only shown if there is room.
+    """
     subjects, claimed = [*services, *bystanders][: MAX_LANES + MAX_DETAILS], list_incident_outages(case)
     tracks = (_build_track(case, subject, claimed, frame) for subject in subjects)
     groups = group_alike(track for track in tracks if track.periods)
@@ -133,9 +143,11 @@ def list_bands(outages: Iterable[ShownOutage], frame: Frame) -> list[Period]:
 
 def _build_track(case: IncidentContext, subject: Subject, claimed: Sequence[ShownOutage], frame: Frame) -> Track:
     outages = _select_outages(case, claimed, subject.resources, frame)
-    doubled = {strip_instance(name) for finding in case.select_findings([SECOND_COPY]) for name in finding.resources}
+    running_twice = {
+        strip_instance(name) for finding in case.select_findings([SECOND_COPY]) for name in finding.resources
+    }
     places = list_places(case.store, subject, outages, frame)
-    if not doubled.isdisjoint(subject.resources):
+    if not running_twice.isdisjoint(subject.resources):
         places = [*map(_mark_second_copy, places)]
     bars = (bar for shown in outages for bar in _draw_in_incident(shown, find_extent(case.store).until))
     periods = _mark_recoveries(stack_periods(frame, places, bars), outages)
@@ -194,7 +206,7 @@ def _mark_second_copy(period: Period) -> Period:
 
 
 def _mark_recoveries(periods: Sequence[Period], outages: Iterable[ShownOutage]) -> Iterator[Period]:
-    """Yield the periods, with a word on those that follow an outage which the fault led to."""
+    """Yield the periods, and label as "Recovered" those that follow an outage which the incident's fault caused."""
     of_fault = (shown for shown in outages if shown.claim and shown.claim.is_of_fault)
     ends = {shown.downtime.ended for shown in of_fault if shown.downtime.outage.is_end_seen}
     for period in periods:

@@ -72,21 +72,22 @@ def build_sequence_chart(
         arrow = draw_broken_order(store, cast("WaterfallSequence", marked), broken, lane, frame)
         steps.add_faulty_steps(lane, column, arrow, frame)
     else:
-        _calm_membership(store, lane.tracks[0], frame)
+        _unmark_orderly_quorum_loss(store, lane.tracks[0], frame)
     if not any(track.periods for track in list_tracks(lane.tracks)):
         return None
     _sort_tree(lane, sequence)
     title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
     chart = serialize_chart(store, ChartDraft(title, frame, [lane], arrows=[arrow] if arrow else []))
-    for own in list_rows(chart["lanes"][0]["rows"][1:]):
-        own["has_side_labels"] = True  # so that even the shortest start or stop has a label
+    for chart_row in list_rows(chart["lanes"][0]["rows"][1:]):
+        chart_row["has_side_labels"] = True  # so that even the shortest start or stop has a label
     return chart
 
 
-def _calm_membership(store: Store, membership: Track, frame: Frame) -> None:
+def _unmark_orderly_quorum_loss(store: Store, membership: Track, frame: Frame) -> None:
     """Draw a loss of quorum without red, because an orderly stop leads to it.  A node that was lost stays red."""
     absences = (leave.absence for leave in select_leaves(store, membership.names[0], frame))
-    if not any(frame.since <= absence.left and not absence.is_planned for absence in absences):
+    was_lost = any(frame.since <= absence.left and not absence.is_planned for absence in absences)
+    if not was_lost:
         membership.periods = [period._replace(is_fault=False) for period in membership.periods]
 
 
@@ -134,7 +135,8 @@ def _choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]
             if span.task != "stop" and span.first <= until + OPERATION_GAP_S:
                 until = max(until, min(span.last, sequence.latest))
     margin = min(max((until - since) * MARGIN, MIN_SEQUENCE_MARGIN_S), MAX_SEQUENCE_MARGIN_S)
-    if not any(step.digits for step in sequence.steps):
+    has_whole_seconds = not any(step.digits for step in sequence.steps)
+    if has_whole_seconds:
         margin = max(margin, (MIN_COARSE_S - (until - since)) / (1 + LABEL_ROOM))
     return Frame(since - margin, until + margin * LABEL_ROOM)
 

@@ -1,4 +1,8 @@
-"""A column of the step table while it is being filled.  Its times are still seconds on the cluster clock."""
+"""A column of the step table while it is being filled.  Its times are still seconds on the cluster clock.
+
+A column describes one *sequence*, which is a startup or shutdown of a node.  It has a `Cell` for each *milestone*, such
+as "Corosync started".  A cell that went wrong has a `Mark`.  The most urgent mark is the table's *first difference*.
+"""
 
 from dataclasses import dataclass, field
 from enum import IntEnum, StrEnum
@@ -78,7 +82,7 @@ class Cell:
 
 @dataclass
 class Column:
-    """The cells of one sequence.  `own_rows` are those for other steps that went wrong, which are placed by time."""
+    """The cells of one sequence.  `extra_rows` are those for other steps that went wrong, which are placed by time."""
 
     store: Store
     sequence: SequenceRecord
@@ -86,14 +90,17 @@ class Column:
     cells: dict[Title, Cell] = field(default_factory=dict)
     named_roles: set[str] = field(default_factory=set)  # of the daemons whose faults a cell already describes
     has_failed_operation: bool = False
-    own_rows: dict[Title, str] = field(default_factory=dict)  # each with its step, which other columns may have logged
+    extra_rows: dict[Title, str] = field(
+        default_factory=dict
+    )  # each with its step, which other columns may have logged
 
     @cached_property
     def runs(self) -> list[DaemonRunRow]:
         """The processes that the sequence started or stopped, and those that ended on its node during a shutdown."""
         sequence, ids = self.sequence, select_run_ids(self.store, self.sequence)
-        own = map_runs_by_node(self.store)[sequence.node]
-        return [run for run in own if run.id in ids or (sequence.kind == "shutdown" and self.has_ended_badly(run))]
+        on_node = map_runs_by_node(self.store)[sequence.node]
+        is_shutdown = sequence.kind == "shutdown"
+        return [run for run in on_node if run.id in ids or (is_shutdown and self.has_ended_badly(run))]
 
     def has_ended_badly(self, run: DaemonRunRow) -> bool:
         """Return whether a process ended during the sequence with an error, or was killed or lost."""

@@ -1,4 +1,8 @@
-"""Join filled columns into a step table: choose the rows and their order, merge like columns, and word the cells."""
+"""Join filled columns into a step table: choose the rows and their order, merge like columns, and word the cells.
+
+One row, the *origin*, shows clock times.  All other rows show the seconds since the origin of their column, so that
+sequences from different times can be compared.  The `main` column is the sequence that the table is about.
+"""
 
 from collections.abc import Mapping, Sequence
 from math import floor, inf
@@ -60,7 +64,7 @@ def order_rows(columns: Sequence[Column], failing: Column | None, origin: Title)
     if origin == BEGAN:
         titles.insert(0, BEGAN)
     for column in sorted(columns, key=lambda column: column is not failing):
-        for title, step in column.own_rows.items():
+        for title, step in column.extra_rows.items():
             if title not in titles and (column.is_faulty or failing is None):
                 titles.insert(find_place(column, titles, column.cells[title]), title)
                 _copy_step(columns, title, step)
@@ -68,6 +72,7 @@ def order_rows(columns: Sequence[Column], failing: Column | None, origin: Title)
 
 
 def _is_used(cells: Sequence[Cell]) -> bool:
+    """Return whether a row is worth showing.  If a version never logs the step, some column must have content."""
     if any(cell.absence is Absence.NEVER_LOGGED for cell in cells):
         return any(cell.absence is None for cell in cells)
     return any(cell.absence not in WITHOUT_ROW for cell in cells)
@@ -78,9 +83,13 @@ def find_place(column: Column, titles: Sequence[Title], new: Cell) -> int:
     place = 1
     for number, title in enumerate(titles, 1):
         cell = column.cells.get(title)
-        if cell and cell.proof is not None and not cell.awaited_until:
-            is_earlier = place == number - 1 if cell.at is None else cell.at <= coalesce(new.at, inf)
-            place = number if is_earlier else place
+        if not cell or cell.proof is None or cell.awaited_until:
+            continue  # the column did not reach this step
+        if cell.at is not None:
+            if cell.at <= coalesce(new.at, inf):
+                place = number
+        elif place == number - 1:  # a step without a time stays with the row above it
+            place = number
     return place
 
 

@@ -1,4 +1,14 @@
-"""Mark the cells of a column that went wrong: by the findings, by the ends of the daemons, and by the deviations."""
+"""Mark the cells of a column that went wrong.
+
+Three sources show a fault:
+
+1. A finding.  Its `SequenceFault` names the step.  If the fault's model has a `result`, the step failed.  Otherwise the
+   step came late or never, which this module calls a *wait*.
+2. A daemon that exited with an error, was killed, or was lost.
+3. A *deviation* from the expected steps of the cluster stack, such as a missing step or a wrong order.
+
+A fault of a step without a standard row adds an extra row to the column.
+"""
 
 from collections.abc import Sequence
 from math import inf
@@ -29,6 +39,7 @@ DEVIATIONS = {OUT_OF_ORDER: 'before the step "<after>"', "unexpected": "refused"
 def mark_faults(column: Column, faults: Sequence[SequenceFault]) -> None:
     """Mark all that went wrong.  What failed comes first, because a step that never came may only follow from that."""
     results = [fault for fault in faults if fault.model.result]
+    # Side effects come last, and the ends of daemons next to last, because both may refer to a cell that is marked.
     for fault in sorted(results, key=lambda fault: (fault.model.is_effect, fault.model.is_end)):
         _mark_result(column, fault, [other.subject for other in results if other.model == fault.model])
     marked_lines = {proof for fault in results for proof in fault.finding.evidence[:1]}
@@ -77,7 +88,7 @@ def _get_cell(column: Column, title: Title, step: str) -> Cell:
     if title not in column.cells:
         logged = column.sequence.find_step(step)
         column.cells[title] = Cell(logged.ts, logged.event) if logged else Cell(absence=Absence.NOT_LOGGED)
-        column.own_rows[title] = step
+        column.extra_rows[title] = step
     return column.cells[title]
 
 
@@ -149,7 +160,7 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
         reason = next((failure.event for failure in column.sequence.failures if failure.event), None)
         # The mark comes after its reason.
         cell.mark = Mark(Urgency.FAILURE, coalesce(run.ended, inf) + ROUNDING_S, reason or cell.proof)
-        column.cells[title], column.own_rows[title] = cell, ""
+        column.cells[title], column.extra_rows[title] = cell, ""
         column.named_roles.add(run.role)
     return column.cells[title]
 
@@ -157,15 +168,15 @@ def _mark_end(column: Column, run: DaemonRunRow) -> Cell:
 def _mark_silence(column: Column, run: DaemonRunRow) -> Cell:
     """Return the cell for a daemon that ended without a message.  The time of its end is only a lower bound."""
     since = coalesce(run.ended, column.sequence.ended)
-    succeeded = (one for one in read_fencings(column.store) if one.target == run.node and one.outcome == "succeeded")
     until = since + find_fencing_result_s(column.store)
-    fencing = next((one for one in succeeded if since - ROUNDING_S <= coalesce(one.ended, -inf) <= until), None)
+    succeeded = (row for row in read_fencings(column.store) if row.target == run.node and row.outcome == "succeeded")
+    fencing = next((row for row in succeeded if since - ROUNDING_S <= coalesce(row.ended, -inf) <= until), None)
     if fencing:
         title, cell = FENCED, Cell(fencing.ended, fencing.events[0])
     else:
         title, cell = LOST, Cell(since, run.last_event, [["without a message"]], is_lower_bound=True)
     cell.mark = Mark(Urgency.FAILURE, coalesce(cell.at, since), cell.proof)
-    column.own_rows[title] = ""
+    column.extra_rows[title] = ""
     return column.cells.setdefault(title, cell)
 
 
@@ -174,18 +185,18 @@ def _mark_unreached(column: Column) -> None:
     sequence = column.sequence
     if sequence.outcome in ("complete", "cut off"):
         return
-    last_faults = (mark for _, mark in column.list_marked() if mark.urgency is Urgency.FAILURE)
-    is_blocked = sequence.kind == "startup" and any(
-        abs(mark.at - sequence.ended) <= SAME_MOMENT_S for mark in last_faults
-    )
-    standard = [(title, cell) for title, cell in column.cells.items() if title not in column.own_rows]
+    failures = (mark for _, mark in column.list_marked() if mark.urgency is Urgency.FAILURE)
+    ends_with_failure = any(abs(mark.at - sequence.ended) <= SAME_MOMENT_S for mark in failures)
+    is_blocked = sequence.kind == "startup" and ends_with_failure
+    standard = [(title, cell) for title, cell in column.cells.items() if title not in column.extra_rows]
     for place, (_, cell) in enumerate(standard):
         is_passed = cell.is_passed or any(
             later.at is not None and later.is_dependent for _, later in standard[place + 1 :]
         )
         if is_blocked and cell.is_dependent and cell.absence is Absence.NOT_LOGGED and not is_passed:
             cell.absence = Absence.NOT_REACHED
-        is_blocked |= cell.is_dependent and cell.mark is not None and cell.awaited_until is not None
+        never_came = cell.mark is not None and cell.awaited_until is not None
+        is_blocked |= cell.is_dependent and never_came
 
 
 def _find_end_of_wait(column: Column) -> float:
@@ -245,7 +256,8 @@ def _mark_deviation(column: Column, deviation: Deviation) -> None:
         return
     cell = _get_cell(column, title, deviation.step)
     has_happened = is_missing and (cell.at is not None or (cell.is_passed and is_explained))
-    if cell.mark or has_happened or (is_explained and cell.absence is Absence.NOT_REACHED):
+    follows_other_fault = is_explained and cell.absence is Absence.NOT_REACHED
+    if cell.mark or has_happened or follows_other_fault:
         return
     if is_missing and cell.absence is Absence.NOT_LOGGED:
         cell.absence, cell.awaited_until = None, _find_end_of_wait(column)

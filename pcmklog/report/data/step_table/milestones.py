@@ -1,4 +1,8 @@
-"""Fill the standard rows of a column from the record of its sequence.  `milestones.toml` lists the rows."""
+"""Fill the standard rows of a column from the record of its sequence.  `milestones.toml` lists the rows.
+
+Each row is a *milestone* of a startup or shutdown, such as "Corosync started".  It names one of the `READERS`, which
+returns the cell.  If the reader finds nothing, `_explain_absence` decides why the step is missing.
+"""
 
 from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
@@ -56,7 +60,7 @@ def find_milestone(kind: str, step: str) -> Milestone | None:
     """Return the standard row that shows a step."""
     milestones = load_milestones(kind)
     exact = (milestone for milestone in milestones if step in milestone.steps)
-    covering = (milestone for milestone in milestones if any(fnmatchcase(step, one) for one in milestone.covers))
+    covering = (row for row in milestones if any(fnmatchcase(step, pattern) for pattern in row.covers))
     return next(exact, None) or next(covering, None)
 
 
@@ -244,6 +248,7 @@ def _read_stops(column: Column, _milestone: Milestone) -> Cell | None:
         return None
     # The parent stops one daemon after the other, and a system log has only its requests.
     has_finished = any(sequence.find_step(step) for step in ("Pacemaker stopped", "plugin stopped"))
+    # So each request proves that the previous daemon has ended, and only the last daemon may still be running.
     gone = {*ended, *([*asked] if has_finished else [*asked][:-1])}
     failed_daemons = {run.daemon for run in failed}
     count = len(gone - failed_daemons)

@@ -1,4 +1,4 @@
-"""Write what stands around a step table: its caption, the line of the first difference, and some remarks."""
+"""Write the texts around a step table: its caption, the log line that shows the first fault, and some remarks."""
 
 from collections.abc import Iterator, Sequence
 
@@ -33,7 +33,8 @@ def have_different_versions(columns: Sequence[Column]) -> bool:
     """Return whether two columns ran different versions of one product."""
     # Some messages have the version with the package's release number, and others without it.
     versions = {version.partition("-")[0] for column in columns for version in list_versions(column)}
-    return len(versions) > len({version.partition(" ")[0] for version in versions})
+    products = {version.partition(" ")[0] for version in versions}
+    return len(versions) > len(products)
 
 
 def write_caption(columns: Sequence[Column], main: Column) -> str:
@@ -56,7 +57,7 @@ def quote_mark(store: Store, mark: Mark, nodes: Sequence[str]) -> list[Evidence]
     if finding.node is None and finding.nodes:
         return _quote_each_node(store, finding, nodes)
     proofs = finding.evidence[: MAX_SEARCHED_LINES if finding.quote else 1]
-    lines = [own[0] for own in store.evidences(proofs, most=1) if own]
+    lines = [evidence[0] for evidence in store.evidences(proofs, most=1) if evidence]
     # The program's own message is the shortest of the lines that repeat it.
     quoting = (line for line in lines if finding.quote and finding.quote in line.text)
     return [min(quoting, key=lambda line: len(line.text), default=lines[0])] if lines else []
@@ -100,6 +101,7 @@ def write_remarks(column: Column, units: Sequence[ShownUnit]) -> Iterator[Prose]
 
 
 def _describe_later_corosync(column: Column) -> Iterator[Prose]:
+    """Yield when Corosync did start, if it was missing from a startup."""
     sequence, cell = column.sequence, column.cells.get(Title("Corosync started"))
     was_missing = cell is not None and cell.mark is not None and column.corosync is None
     run = find_next_run(column.store, sequence.node, MESSAGING, sequence.began) if was_missing else None
@@ -110,6 +112,7 @@ def _describe_later_corosync(column: Column) -> Iterator[Prose]:
 
 
 def _describe_early_exit(column: Column) -> Iterator[Prose]:
+    """Yield the last two daemons that were still running when Corosync exited."""
     steps, cell = column.sequence.steps, column.cells.get(COROSYNC_STOPPED)
     exit_step = column.sequence.find_step("Corosync ended")
     if not (exit_step and cell and cell.mark):

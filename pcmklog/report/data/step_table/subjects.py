@@ -1,4 +1,9 @@
-"""Add the rows for the resources whose operations failed, and for the units of the host around that failure."""
+"""Add the rows for the resources whose operations failed, and for the units of the host around that failure.
+
+For example, if the start of `fs` failed while `iscsi.service` was still starting, the table gets the rows "Start of fs
+ended" and "iscsi.service ready".  A unit's `overlap` says how its timing relates to the failure.  `OVERLAPS` has the
+words for each kind, and `CAUSES` has the words for a unit that is the proven cause.
+"""
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
@@ -91,9 +96,12 @@ def list_failed_operations(store: Store, sequence: SequenceRecord, root: Finding
         if operation.task in EXPECTED_TASKS[sequence.kind] and (has_failed or has_hung):
             failed.append(operation)
     if root and root.operation and root.node == sequence.node:
-        failed[:0] = [one for one in _list_operations(store, sequence) if one.is_reported_by(root)][:1]
-    distinct = {(one.resource, one.task): one for one in reversed(failed)}
-    return [one for one in failed if distinct[one.resource, one.task] is one][:MAX_RESOURCES]
+        reported = [operation for operation in _list_operations(store, sequence) if operation.is_reported_by(root)]
+        failed = [*reported[:1], *failed]
+    distinct: dict[tuple[str, str], Operation] = {}
+    for operation in failed:
+        distinct.setdefault((operation.resource, operation.task), operation)
+    return [*distinct.values()][:MAX_RESOURCES]
 
 
 def describe_failure(sequence: SequenceRecord, operation: Operation) -> SequenceFailure:
@@ -110,16 +118,15 @@ def name_operation(operation: Operation, event: str = "ended") -> Title:
 
 def fill_operations(column: Column, failed: Sequence[Operation], *, is_failing: bool) -> None:
     """Give a column the cells for the operations that failed in the failing column, which may be itself."""
-    own = {} if is_failing or not failed else map_first_operations(column.store, column.sequence)
+    counterparts = {} if is_failing or not failed else map_first_operations(column.store, column.sequence)
     for wanted in failed:
-        operation = wanted if is_failing else own.get((wanted.resource, wanted.task))
+        operation = wanted if is_failing else counterparts.get((wanted.resource, wanted.task))
         if operation is None or (wanted.task not in EXPECTED_TASKS[column.sequence.kind] and not is_failing):
             continue  # the resource did not run on that node, or there is no such monitor to compare with
         if request := operation.request:
             column.cells[name_operation(wanted, "began")] = Cell(request.ts, request.event)
-        column.cells[name_operation(wanted)] = cell = _describe_result(
-            column.sequence, operation, is_failing=is_failing
-        )
+        cell = _describe_result(column.sequence, operation, is_failing=is_failing)
+        column.cells[name_operation(wanted)] = cell
         column.has_failed_operation |= cell.mark is not None
 
 
@@ -138,7 +145,7 @@ def _describe_result(sequence: SequenceRecord, operation: Operation, *, is_faili
 
 
 def split_units(units: Sequence[ShownUnit]) -> tuple[Sequence[ShownUnit], Sequence[ShownUnit]]:
-    """Return the units with a row of their own, and those that share one.  Beside a proven cause, all others do."""
+    """Return the units with a row of their own, and those that share one.  Proven causes displace all other units."""
     count = min(sum(unit.is_cause for unit in units) or MAX_UNITS, MAX_UNITS)
     if len(units) == count + 1:  # a shared row for one unit would only hide its name
         return units, ()
@@ -165,15 +172,13 @@ def fill_units(columns: Sequence[Column], failing: Column, units: Sequence[Shown
         titles.append(title := Title(f"{len(others)} other units"))
         for column in columns:
             cells = (_describe_unit(times, kind) for unit in others if (times := unit.times.get(column.sequence.id)))
-            if dated := sorted(
-                (cell for cell in cells if cell.at is not None and not cell.words),
-                key=lambda cell: unknown_first(cell.at),
-            ):
+            dated = [cell for cell in cells if cell.at is not None and not cell.words]
+            dated.sort(key=lambda cell: unknown_first(cell.at))
+            if dated:
                 column.cells[title] = Cell(dated[0].at, dated[0].proof, until=dated[-1].at)
         if len({unit.overlap for unit in others}) == 1:
-            failing.cells.setdefault(title, Cell()).words += _describe_overlap(
-                others[0]._replace(is_cause=False), failed
-            )
+            words = _describe_overlap(others[0]._replace(is_cause=False), failed)
+            failing.cells.setdefault(title, Cell()).words += words
     return titles
 
 

@@ -1,4 +1,8 @@
-"""Build the step tables of a bundle.  Every view gets its table from `StepTables`."""
+"""Build the step tables of a bundle.  Every view gets its table from `StepTables`.
+
+A *sequence* is one startup or shutdown of a node.  `explain` puts one sequence, the `main` column, next to sequences
+that went better, and points out its first fault.  `list_side_by_side` shows several sequences without singling one out.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property, partial
@@ -49,7 +53,8 @@ class StepTables:
         stacks, found = {row.name: row.stack for row in self.store.table("node")}, {}
         missing = list_missing_sequences(sequences, self._findings, ())
         refusals = list_refused_stops(finding for finding in self._findings if finding.id not in marking)
-        for node, kind, signs in (*(one for one in missing if one.kind == "startup"), *refusals):
+        missing_startups = (attempt for attempt in missing if attempt.kind == "startup")
+        for node, kind, signs in (*missing_startups, *refusals):
             at, outcome = signs[0].at, "failed" if kind == "startup" else "refused"
             record = SequenceRecord(UNLOGGED, node, kind, stacks.get(node) or "", at, at, outcome, "", None, None, None)
             found[record] = [by_id[sign.finding] for sign in signs if sign.finding]
@@ -64,11 +69,11 @@ class StepTables:
         main = self._fill(sequence, operations, is_faulty=self.is_faulty(sequence) or bool(incident), is_main=True)
         columns = [
             main,
-            *(self._fill(one, operations, is_faulty=bool(others) and self.is_faulty(one)) for one in compared),
-            *(self._fill(one, operations, is_faulty=True) for one in attempts),
+            *(self._fill(other, operations, is_faulty=bool(others) and self.is_faulty(other)) for other in compared),
+            *(self._fill(attempt, operations, is_faulty=True) for attempt in attempts),
         ]
         if not main.is_faulty:
-            return self._lay_out(columns, [subjects.name_operation(one) for one in operations])
+            return self._lay_out(columns, [subjects.name_operation(operation) for operation in operations])
         return self._explain_failure(columns, operations, compared, incident)
 
     def _choose_columns(self, sequence: SequenceRecord) -> tuple[list[SequenceRecord], list[SequenceRecord]]:
@@ -95,7 +100,7 @@ class StepTables:
         unit_rows = subjects.fill_units(columns, main, units, failure.resource)
         causes = [title for title, unit in zip(unit_rows, units, strict=False) if unit.is_cause]
         events = ("began", "ended") if causes else ("ended",)  # the beginning matters only for its order
-        operation_rows = [subjects.name_operation(one, event) for one in operations for event in events]
+        operation_rows = [subjects.name_operation(operation, event) for operation in operations for event in events]
         rows = [title for title in (*operation_rows, *unit_rows) if title in main.cells and title not in causes]
         return self._lay_out(columns, rows, causes, units)
 
@@ -128,7 +133,7 @@ class StepTables:
         """Give the cell of each failed operation its finding, which knows the best line to quote."""
         for operation in operations:
             cell = column.cells[subjects.name_operation(operation)]
-            finding = next((one for one in self._findings if operation.is_reported_by(one)), None)
+            finding = next(filter(operation.is_reported_by, self._findings), None)
             if finding and cell.mark and not cell.findings:
                 cell.mark, cell.findings = cell.mark._replace(finding=finding), [finding.id]
 
@@ -156,9 +161,10 @@ class StepTables:
         titles = layout.order_rows(columns, failing, origin)
         titles = [title for title in titles if title not in subject_rows]
         # Resources start after the cluster software, and stop before it.
-        end = len(titles) if main.sequence.kind == "startup" else titles.index(origin) + 1
-        titles[end:end] = subject_rows
-        titles[titles.index(origin) + 1 : titles.index(origin) + 1] = cause_rows
+        after_origin = titles.index(origin) + 1
+        place = len(titles) if main.sequence.kind == "startup" else after_origin
+        titles[place:place] = subject_rows
+        titles[after_origin:after_origin] = cause_rows
         if remarks.have_different_versions(columns):
             titles.insert(0, layout.VERSIONS)
             for column in columns:
