@@ -1,4 +1,7 @@
-"""Tell by its name and first bytes whether a file is text, and what it is if it is neither a log nor configuration."""
+"""Recognise files by their name and first bytes: whether a file is text, and its type if it is not a log.
+
+In a path, `!` separates a file from a member or section in it, so the expressions treat it like `/`.
+"""
 
 import re
 
@@ -71,6 +74,7 @@ ARMOURED = (b"-----BEGIN PGP MESSAGE-----", b"-----BEGIN AGE ENCRYPTED FILE-----
 CONTROL = compile_lazily("[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f\ufffd]")
 PLAIN = b"\t\n\r" + bytes(range(32, 127))
 MAX_CONTROL_SHARE = 0.15
+MIN_BYTES_PER_NUL = 20  # a text has at most 5% NUL bytes
 
 
 def is_archived_cib(path: str, head: bytes) -> bool:
@@ -94,7 +98,7 @@ def is_collected_non_log(path: str) -> bool:
 
 
 def may_link_evidence(path: str, target: str) -> bool:
-    """Return whether a link may stand for a log, configuration or a folder of them, so that its target is missed."""
+    """Return whether a symbolic link may lead to logs or configuration, so that a missing target matters."""
     return bool(LOG_OR_CONFIG.search(path)) or not (DOCUMENT.search(path) or SYSTEM_PATH.search(target))
 
 
@@ -154,11 +158,14 @@ def is_text(head: bytes) -> bool:
 
 
 def is_text_file(head: bytes) -> bool:
-    r"""Return whether the first bytes are text with few NULs, apart from runs that are fewer than its lines.
+    r"""Return whether the first bytes are text with few NULs.
+
+    A crash leaves a few long runs of NULs in a log, so such runs are ignored if there are more lines than runs.
 
     >>> is_text_file(b"up\n" + bytes(4096) + b"up\n"), is_text_file(b"pts/0" + bytes(4096) + b"pts/1")
     (True, False)
     """
     rest, runs = re.subn(rb"\0{4,}", b"", head) if b"\0" in head else (head, 0)
-    judged = rest if runs and runs < rest.count(b"\n") and b"\0" not in rest else head
-    return judged.count(b"\0") * 20 <= len(judged) and is_text(judged)
+    has_only_gaps = runs > 0 and runs < rest.count(b"\n") and b"\0" not in rest
+    judged = rest if has_only_gaps else head
+    return judged.count(b"\0") * MIN_BYTES_PER_NUL <= len(judged) and is_text(judged)

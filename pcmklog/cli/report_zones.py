@@ -1,4 +1,8 @@
-"""Assemble the reports of `analyze` and `ask`: texts for people in the nodes' time zone, and JSON in UTC."""
+"""Assemble the reports of `analyze` and `ask`, each in its time zone.
+
+By default, texts for people use the nodes' time zone and JSON uses UTC. The sentences of findings contain times, so a
+run that writes both has to word its findings once for each zone.
+"""
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -39,7 +43,7 @@ class ReportPlan(NamedTuple):
 
 
 def examine_for_plan(bundles: Sequence[Path], options: Options, plan: ReportPlan) -> Examined:
-    """Analyse a bundle.  A typed range is in the zone of the texts, unless the user has asked for JSON."""
+    """Analyse a bundle.  A time range in the options is read in the zone of the texts, unless JSON was requested."""
     range_tz = plan.reading.display_tz if plan.has_asked_for_json else options["display_tz"]
 
     def set_range_zone(store: Store) -> None:
@@ -87,7 +91,11 @@ def assemble_reports(
 
 
 def _choose_text_zone(done: Examined, plan: ReportPlan) -> Zone:
-    """Return the zone of the texts for people, and say so if the author's sentences have times of another zone."""
+    """Return the zone of the texts for people.
+
+    pcmklog cannot convert the times that an author wrote in notes. Their zone is therefore used, unless the user chose
+    another zone, in which case a warning is printed.
+    """
     zone = choose_display_zone(done.store, plan.reading.display_tz or AUTO)
     if not done.notes:
         return zone

@@ -1,6 +1,7 @@
-"""Tell what a user added to a saved database from what pcmklog wrote, and keep the additions over an upgrade.
+"""Distinguish what a user added to a saved database from what pcmklog wrote, and keep the additions in an upgrade.
 
-A database records its layout in `meta`; `released_layouts.json` has those of the releases that did not.
+The *layout* lists the tables, views and columns that pcmklog wrote. A database records its layout in the table `meta`.
+`released_layouts.json` has the layouts of the older versions that did not record it.
 """
 
 import json
@@ -133,7 +134,7 @@ def quote_text(text: str) -> str:
 
 
 def read_definitions(store: Store, database: str) -> Definitions:
-    """Return the comments, the defaults and the indexes of all tables: DuckDB lists them all for each question."""
+    """Return the comments, defaults and indexes of all tables, as DuckDB lists them all even for a single table."""
     return [store.connection.execute(query, [database]).fetchall() for query in (COMMENTS, DEFAULTS, INDEXES)]
 
 
@@ -184,6 +185,7 @@ class TableAdditions:
         values = ", ".join(f"{name} = o.{name}" for name in map(quote_name, added))
         same_row = " and ".join(f"n.{name} is not distinct from o.{name}" for name in map(quote_name, keys))
         has_value = " or ".join(f"{name} is not null" for name in map(quote_name, added))
+        # Old rows that have the same key but different values are ambiguous, so `qualify` leaves them out.
         self._store.execute(
             f"update {new.sql} n set {values} from (from (select distinct {columns} from {old.sql}) "
             f"qualify count(*) over (partition by {quote_names(keys)}) = 1) o where {same_row}"

@@ -26,10 +26,10 @@ class TimeIndex:
             (self._undated if row.ts is None else self._rows)[row.node].append(row)
         for of_node in self._rows.values():
             of_node.sort(key=_order)
-        self._times = {node: [row.ts for row in mine] for node, mine in self._rows.items()}
+        self._times = {node: [row.ts for row in dated] for node, dated in self._rows.items()}
 
     def between(self, nodes: Iterable[str], low: float, high: float) -> list[Row]:
-        """Those of some nodes from one time to another, in order of time."""
+        """Return the rows of some nodes from `low` to `high`, inclusive, in order of time."""
         found: list[Row] = []
         for node in nodes:
             times = self._times.get(node, [])
@@ -48,19 +48,19 @@ class TimeIndex:
         return self.list_undated([node]) if ts is None else self.between([node], ts - before, ts + after)
 
     def has(self, node: str, low: float, high: float) -> bool:
-        """Whether a node has one from one time to another."""
+        """Return whether a node has a row from `low` to `high`, inclusive."""
         return has_time_between(self._times.get(node, ()), low, high)
 
     def first(self, node: str, since: float, until: float = inf) -> Row | None:
-        """The first one of a node from a time on."""
+        """Return a node's first row from `since` to `until`, inclusive."""
         return self._rows[node][bisect_left(self._times[node], since)] if self.has(node, since, until) else None
 
     def after(self, node: str, ts: float) -> Row | None:
-        """The first one of a node that is later than a time."""
+        """Return a node's first row that is later than a time."""
         return self.first(node, nextafter(ts, inf))
 
     def last(self, node: str, until: float) -> Row | None:
-        """The last one of a node up to a time."""
+        """Return a node's last row at or before a time."""
         place = bisect_right(self._times.get(node, ()), until)
         return self._rows[node][place - 1] if place else None
 
@@ -89,15 +89,15 @@ class EventTimes:
     """The sorted event times of a node by daemon role; `roles=None` stands for all roles."""
 
     def __init__(self) -> None:
-        self.roles: dict[str, np.ndarray] = {}  # of lines without a time the role alone
+        self.roles: dict[str, np.ndarray] = {}  # a role that has only undated events has an empty array
 
     def first(self, roles: Collection[str] | None = None, after: float = -inf) -> float | None:
-        """The earliest one after a time."""
+        """Return the time of the first event after a time."""
         later = (times[times.searchsorted(after, "right") :] for times in self._of(roles))
         return min((float(times[0]) for times in later if len(times)), default=None)
 
     def last(self, roles: Collection[str] | None = None, before: float = inf) -> float | None:
-        """The latest one before a time."""
+        """Return the time of the last event before a time."""
         earlier = (times[: times.searchsorted(before)] for times in self._of(roles))
         return max((float(times[-1]) for times in earlier if len(times)), default=None)
 

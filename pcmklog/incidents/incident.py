@@ -13,10 +13,11 @@ SHARED_FAULT_S = 10.0  # within which the same fault on several nodes is one inc
 
 @dataclass(frozen=True)
 class Incident:
-    """What happened in one time range: `headline` is the finding that matters most, `root` the one it goes back to.
+    """What happened in one time range.  Findings are given by their IDs.
 
-    `findings` are in the order of telling: each cause before what followed from it.  `ended` is the last of its
-    findings and outages.  It `follows` the roots of the earlier incidents that left one of its causes behind.
+    `headline` is the finding that matters most, and `root` is the finding that it goes back to. In `findings`, each
+    cause precedes its effects. `ended` is the time of the last finding or outage. `follows` has the roots of the
+    earlier incidents that left behind a cause of this incident.
     """
 
     id: str
@@ -44,8 +45,8 @@ class Incident:
 
     @property
     def returned(self) -> dict[str, float]:
-        """When its fenced nodes were seen again."""
-        signs = ((one.node, [*filter(None, (one.booted, one.rejoined))]) for one in self.absences if one.fenced)
+        """The time at which each fenced node booted or rejoined, whichever came first."""
+        signs = ((away.node, [*filter(None, (away.booted, away.rejoined))]) for away in self.absences if away.fenced)
         return {node: min(times) for node, times in signs if times}
 
     def covers(self, at: float | None) -> bool:
@@ -56,6 +57,6 @@ class Incident:
 
     def renamed(self, names: Mapping[str, str]) -> Incident:
         """The incident with other ids of its findings."""
-        told = tuple(names[name] for name in self.findings)
+        ids = tuple(names[name] for name in self.findings)
         follows = tuple(names[name] for name in self.follows)
-        return replace(self, headline=names[self.headline], root=names[self.root], findings=told, follows=follows)
+        return replace(self, headline=names[self.headline], root=names[self.root], findings=ids, follows=follows)

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
@@ -12,9 +11,6 @@ from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
 from pcmklog.incidents.incident import Incident
 from pcmklog.model import Finding
 from pcmklog.store import Store
-
-if TYPE_CHECKING:
-    from pcmklog.incidents.incident import Incident
 
 
 def is_cached_analysis(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident]) -> bool:
@@ -37,19 +33,22 @@ def load_or_compute[Value](
         return kept
     value = compute()
     if FINDINGS in store.results and not list_failed_parts(store):
-        names = {id(one): key for key, one in shared.items()}
+        names = {id(item): key for key, item in shared.items()}
         if pickled := pickle_value(value, names):
             store.results[name] = pickled
     return value
 
 
 # ---------------------------------------------------------------------- diagnoses
-# Diagnose an incident of a cached bundle only once for the same findings and incidents beside it.
+# A diagnosis depends on the other findings and incidents, so it is reused only if these are the same.
 
 
 def hash_context(incidents: Sequence[Incident], findings: Sequence[Finding]) -> str:
-    """Return a digest of the findings and incidents beside which a kept result was made."""
-    context = [finding.id for finding in findings], [(one.id, one.root, one.findings) for one in incidents]
+    """Return a digest of the findings and incidents on which a cached result depends."""
+    context = (
+        [finding.id for finding in findings],
+        [(incident.id, incident.root, incident.findings) for incident in incidents],
+    )
     return sha256(repr(context).encode()).hexdigest()
 
 
@@ -63,10 +62,14 @@ class Diagnoses:
         self._shared = {finding.id: finding for finding in findings}  # the steps compare findings by identity
 
     def find(self, incident: Incident, by_id: Mapping[str, Finding], *, has_leads: bool) -> Diagnosis:
-        """Return the diagnosis that the store has kept, or else make it; one that needed no leads holds either way."""
+        """Return the cached diagnosis of an incident, or else make it.
+
+        `has_leads` says whether the diagnosis may use the lists of `pcmklog evidence`. It becomes part of the cache key
+        only if the diagnosis asks for those lists, because the result is otherwise the same with and without them.
+        """
         results, name = self._store.results, f"diagnosis {incident.id} {self._context}"
-        by_leads = f"{name} {has_leads}"
-        if known := next((one for one in (name, by_leads) if one in results), None):
+        name_with_leads = f"{name} {has_leads}"
+        if known := next((key for key in (name, name_with_leads) if key in results), None):
             kept: Diagnosis = unpickle_value(results[known], self._shared)
             return kept
         from pcmklog.incidents.causes.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
@@ -74,7 +77,7 @@ class Diagnoses:
 
         def ask_for_leads() -> Leads | None:
             nonlocal name
-            name = by_leads
+            name = name_with_leads
             return find_leads(self._store, incident, self._findings, self._incidents) if has_leads else None
 
         diagnosis = Diagnosis()

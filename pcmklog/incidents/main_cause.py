@@ -17,28 +17,29 @@ from pcmklog.report.narrative.clauses.causes import (
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
 
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
-"""The claims that say less than any other on the same cause, the least telling last."""
+"""The kinds of claims that are less specific than all others.  The least specific kind comes last."""
 
 
 def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
-    """Return the most telling claim on the cause of an incident; one that can be named in a clause comes first."""
+    """Return the most specific claim on the cause, preferring a claim for which a title has a wording."""
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause" and claim.basis != "same time"]
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
     causes.sort(key=lambda claim: (is_one_barrier(report, claim), _rank_generality(claim)))
     mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
-    if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
+    if mismatches and causes and isinstance(causes[0], Found):  # the mismatch is more specific than the root
         return replace(causes[0], finding=mismatches[0])
     return next(filter(name_cause, causes), causes[0] if causes else None)
 
 
 def is_one_barrier(report: IncidentReport, claim: AnyClaim) -> bool:
-    """Return whether a claim is one of several that keep a service from running, so that it is no cause alone."""
-    others = (one for one in report.cause if one.role == "cause" and one != claim)
-    return isinstance(claim, NoPlace) and any(isinstance(one, NoPlace) for one in others)
+    """Return whether a claim is one of several that keep a service from running, so that it is not the cause alone."""
+    others = (other for other in report.cause if other.role == "cause" and other != claim)
+    return isinstance(claim, NoPlace) and any(isinstance(other, NoPlace) for other in others)
 
 
 def _rank_generality(claim: AnyClaim) -> int:
+    """Return -1 for a specific claim, 0 for an intermediate link of a chain, and 1 or more for those in `GENERAL`."""
     if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).is_link:
         return 0
     return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
@@ -51,17 +52,24 @@ def is_caused_by_change(report: IncidentReport) -> bool:
 
 
 def has_several_harms(report: IncidentReport) -> bool:
-    """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
+    """Return whether no single cause explains all of the impact.
+
+    For example, two changes broke two different resources, or a change broke one service while a lost node took down
+    another.
+    """
     if report.open_failures or (report.diagnosis and report.diagnosis.explained_apart):
         return True
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
-    if users:
-        users |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
-    failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
+    affected = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
+    if affected:
+        affected |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
+    failed = {
+        name.lower() for down in report.outages if down.outage.cause == "failed" for name in down.outage.resources
+    }
     if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
-        users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
-    return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
+        affected |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
+    has_lost_node = any(down.outage.cause == "node lost" for down in report.outages)
+    return len(affected) > 1 or (has_lost_node and not affected.isdisjoint(failed))
 
 
 # ---------------------------------------------------------------------- the headline
@@ -141,9 +149,10 @@ def _list_events(report: IncidentReport) -> list[Found]:
 def has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
-    is_own = bool(left and is_at_or_after(report.incident.ended, left - REACTION_S))
-    is_own = report.incident.is_open if node.state.state == "broken pacemaker" else is_own
-    return is_own and not (node.is_well or node.is_premature)
+    is_of_incident = bool(left and is_at_or_after(report.incident.ended, left - REACTION_S))
+    if node.state.state == "broken pacemaker":
+        is_of_incident = report.incident.is_open
+    return is_of_incident and not (node.is_well or node.is_premature)
 
 
 def is_fault_in_move(report: IncidentReport) -> bool:

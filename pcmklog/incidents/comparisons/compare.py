@@ -1,4 +1,9 @@
-"""Make the comparisons for an incident whose cause is not proven, or is only the last link of a chain."""
+"""Compare a failure with the last time that the same thing worked, and with the other nodes.
+
+If the cause is *open*, which means that it is unproven or is only an error message, the result has the program's last
+lines, the recent changes, the differences between the nodes and the unusual lines. If the cause is a proven state, such
+as a full disk, the result has little more than the changes that may have brought that state about.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -44,7 +49,8 @@ def compare_failure(
     focus = add_diagnosis(store, leads.focus, report)
     failed = next(iter(focus.failures), None)
     ranked, criteria = leads.rank_changes(focus)
-    at, triggers = failed.at if failed else focus.onset, [claim.at for claim in report.trigger if claim.at is not None]
+    at = failed.at if failed else focus.onset
+    triggers = [claim.at for claim in report.trigger if claim.at is not None]
     comparison = Comparison(at=at, failed=failed, success=criteria.success, errors=criteria.errors)
     cited = {proof for claim in report.select_graded("cause") for proof in claim.evidence}
     ranked = [lead for lead in ranked if lead.proof not in cited]
@@ -70,7 +76,8 @@ def _select_linked(ranked: Sequence[Lead], *, has_cited_cause: bool) -> list[Lea
             continue
         # A finding that is the whole cause, such as a loss of quorum, has no path or name to share with a change.
         is_linked = change.is_linked or (not has_cited_cause and change.link.kind == "error class")
-        if (place == 0 and is_linked and not change.is_only_file_time) or change.strength == "strong":
+        is_best_and_linked = place == 0 and is_linked and not change.is_only_file_time
+        if is_best_and_linked or change.strength == "strong":
             linked.append(lead)
     return linked
 
@@ -124,8 +131,8 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
     subject = _find_subject(store, report, failed) if failed else None
     if failed and subject:
         comparison = compare_runs(store, comparison, subject, leads.relations)
-        own_names = (subject.agent_name.removesuffix(".service"), *STACK)
-        return replace(comparison, starting_units=tuple(select_starting_units(store, failed, own_names)))
+        ignored_units = (subject.agent_name.removesuffix(".service"), *STACK)
+        return replace(comparison, starting_units=tuple(select_starting_units(store, failed, ignored_units)))
     # A node that was cut off or fenced went on logging after the failure, so its last lines say nothing about it.
     ends = (lead.subject.line for lead in leads.new if isinstance(lead.subject, LastLine))
     if last := next((line for line in ends if line.ts <= comparison.at + OUTPUT_DELAY_S), None):
@@ -139,8 +146,8 @@ def _add_last_lines(store: Store, comparison: Comparison, report: IncidentReport
 
 def _find_subject(store: Store, report: IncidentReport, failed: Failed) -> Subject | None:
     """Return the first failed operation or daemon on the failed node; None if a node or a link failed."""
-    faults = (one for one in report.findings if one.node == failed.node and one.severity != "info")
-    for finding in sorted(faults, key=lambda one: unknown_first(one.at)):
+    faults = (fault for fault in report.findings if fault.node == failed.node and fault.severity != "info")
+    for finding in sorted(faults, key=lambda fault: unknown_first(fault.at)):
         if failed.kind == "operation" and is_operation(finding):
             is_same = (strip_instance(finding.resources[0]), finding.operation) == (failed.resource, failed.operation)
         else:

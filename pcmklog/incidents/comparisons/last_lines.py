@@ -38,6 +38,7 @@ MAX_PREFIX = 24  # characters before a program's own timestamp, such as its proc
 LEAST_SIMILARITY = 0.8  # the share of words that two versions of a program keep when they reword a message
 ANY_TIME = 4e9  # only the place of a timestamp matters, not its year
 PROCESS_PREFIX = compile_lazily(r"^[\]:\s]*(?:(?:[A-Z]{3,4} )?\[(?:[\d:-]+|[pt]id [^]]+)\]:? |\d+(?:#\d+)?:? (?=\D))*")
+"""What follows a program's own timestamp, such as `UTC [4711] `, `[pid 4711] ` or `4711#0: `."""
 WORD = compile_lazily(r"[a-z]+")
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b")
 TOKEN = compile_lazily(r"[^\s,;()\[\]]+")
@@ -46,6 +47,7 @@ STABLE_VALUE = compile_lazily(r"\d+\.\d+\.\d|(?<![\w:])/[\w.-]+/|[\w.-]+:\d{2,5}
 STABLE_NAME = compile_lazily(r"(?i)\W*(?:version|release|port|uid|gid|user|group|mode|role|limit|max\w*|format)\b")
 """The names of values that stay the same from one run to the next, unlike counters and durations."""
 TEMPORARY = compile_lazily(r"\btmp[/.]|/proc/\d|\d{5,}|[0-9a-f]{8}|/pe-[a-z]+-\d|/cib-\d+\.raw")
+"""A value that is different in each run, such as `/tmp/x`, `/proc/412`, a hash or `/pe-input-7`."""
 
 
 class ComparedLine(NamedTuple):
@@ -71,8 +73,10 @@ def read_failed_run(store: Store, subject: Subject) -> list[LogLine]:
         # A daemon is respawned at once, and the lines of its successor say nothing about the failure.  An earlier line
         # with another PID is no such sign, because Corosync forks during its startup.
         earlier = {line.pid for line in lines if line.ts < int(subject.until - OUTPUT_DELAY_S)}
-        own = {finding.pid, None, *earlier}
-        return [line for line in lines if finding.pid is None or line.program != finding.daemon or line.pid in own]
+        failed_pids = {finding.pid, None, *earlier}
+        return [
+            line for line in lines if finding.pid is None or line.program != finding.daemon or line.pid in failed_pids
+        ]
     lines = [line for line in _select_own(Concern(store, subject).list_lines()) if not _is_of_probe(line, subject)]
     return lines if subject.finding.operation == "stop" else _drop_recovery(store, subject, lines)
 
@@ -101,8 +105,10 @@ def list_lines_of_lost_node(store: Store, last: LogLine) -> list[ComparedLine]:
     """Return the very last lines of any program on a node, after the errors of its last seconds."""
     logged = read_lines(store, last.node, last.ts - LAST_MOMENTS_S, last.ts)
     details = {line for line in logged if is_of_cluster(line) and line.level in ("info", "debug", "trace")}
-    own = (line for line in logged if line.node and line not in details and not line.message.startswith(BOOT_MARKS))
-    lines = _drop_repeats(own)
+    relevant = (
+        line for line in logged if line.node and line not in details and not line.message.startswith(BOOT_MARKS)
+    )
+    lines = _drop_repeats(relevant)
     errors = [line for line in lines[:-MAX_FINAL_LINES] if reports_trouble(line) and not only_repeats_result(line)]
     return [ComparedLine(line) for line in (*errors, *lines[-MAX_FINAL_LINES:])][-MAX_LAST_LINES:]
 
@@ -138,30 +144,35 @@ def mentions_pid(line: LogLine, pid: int | None) -> bool:
 
 
 def select_last_lines(lines: Sequence[LogLine], good: Sequence[LogLine] = ()) -> list[ComparedLine]:
-    """Return about six of the last lines, each message once, and mark those that the `good` run lacks."""
+    """Return at most `MAX_LAST_LINES` different messages from the end, and mark those that the `good` run lacks.
+
+    Earlier errors take the place of the oldest of these lines. Without such errors, the result begins shortly before
+    the first marked line.
+    """
     distinct = _drop_repeats(lines)
     informative = [line for line in distinct if not only_repeats_result(line)] or distinct
     usual = _drop_repeats(good)
     compared = [ComparedLine(line, bool(usual) and _find_similar(line, usual) is None) for line in informative]
     compared = _limit_agent_lines(compared)
     earlier, last = compared[:-MAX_LAST_LINES], compared[-MAX_LAST_LINES:]
-    errors = [one for one in earlier if reports_trouble(one.line) and (one.is_new or not usual)]
+    errors = [entry for entry in earlier if reports_trouble(entry.line) and (entry.is_new or not usual)]
     if errors:
-        gravest = next((one for one in errors[1:] if is_fatal(one.line)), None)
-        chosen = [errors[0], gravest] if gravest else errors[:MAX_EARLIER_ERRORS]
+        fatal = next((entry for entry in errors[1:] if is_fatal(entry.line)), None)
+        chosen = [errors[0], fatal] if fatal else errors[:MAX_EARLIER_ERRORS]
         return [*chosen, *last[len(chosen) :]]
-    first_new = next((place for place, one in enumerate(last) if one.is_new), 0)
+    first_new = next((place for place, entry in enumerate(last) if entry.is_new), 0)
     return last[max(first_new - MAX_CONTEXT, 0) :]
 
 
 def _limit_agent_lines(lines: list[ComparedLine]) -> list[ComparedLine]:
     """Return the lines with only the last errors of the agent, if the program's own lines need the room."""
-    of_agent = [one for one in lines if AGENT.fullmatch(one.line.program)]
+    of_agent = [entry for entry in lines if AGENT.fullmatch(entry.line.program)]
     room = max(MAX_AGENT_LINES, MAX_LAST_LINES - (len(lines) - len(of_agent)))
     if len(of_agent) == len(lines) or len(of_agent) <= room:
         return lines
-    surplus = sorted(of_agent, key=lambda one: (reports_trouble(one.line), one.is_new))[:-room]
-    return [one for one in lines if one not in surplus]
+    # Errors are kept in preference to other lines, and then new lines in preference to usual ones.
+    surplus = sorted(of_agent, key=lambda entry: (reports_trouble(entry.line), entry.is_new))[:-room]
+    return [entry for entry in lines if entry not in surplus]
 
 
 def only_repeats_result(line: LogLine) -> bool:
@@ -180,7 +191,7 @@ def _drop_repeats(lines: Iterable[LogLine]) -> list[LogLine]:
             last.pop(key, None)
             last[key] = line
     distinct = [*last.values()]
-    half = MAX_COMPARED // 2
+    half = MAX_COMPARED // 2  # of a long run, the beginning and the end are kept
     return [*distinct[:half], *distinct[half:][-half:]]
 
 

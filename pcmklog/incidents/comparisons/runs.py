@@ -1,4 +1,8 @@
-"""Choose the good run for a failure, and compare the lines, the versions and the units of the two runs."""
+"""Choose the good run for a failure, and compare the lines, the versions and the units of the two runs.
+
+For a failed start, the good run is a successful start of the same resource. For a failed monitor or a daemon that died,
+it is the preceding time in which the program ran well. That kind of `GoodRun` has no `operation`.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -51,7 +55,9 @@ def _drop_old_routine(lines: list[LogLine], subject: Subject) -> list[LogLine]:
         return lines
     echoes = load_lead_pattern("echoes")
     return [
-        one for one in lines if one.ts >= subject.began or (reports_trouble(one) and not echoes.search(one.message))
+        line
+        for line in lines
+        if line.ts >= subject.began or (reports_trouble(line) and not echoes.search(line.message))
     ]
 
 
@@ -82,10 +88,11 @@ def _find_good_startup(store: Store, subject: Subject) -> GoodRun | None:
     """Return the last complete startup before a daemon failed to start, or the time in which the daemon ran."""
     node, at = subject.finding.node or "", subject.until - OUTPUT_DELAY_S
     startups = [row for row in store.table("sequence") if row.kind == "startup" and row.began is not None]
-    own = [row for row in startups if row.node == node and row.began <= at + ROUNDING_S]
-    if not own or max(own, key=lambda row: row.began).outcome == "complete":
+    earlier = [row for row in startups if row.node == node and row.began <= at + ROUNDING_S]
+    if not earlier or max(earlier, key=lambda row: row.began).outcome == "complete":
         return GoodRun(node, subject.since - BASELINE_S, subject.since, "")
     complete = [row for row in startups if row.outcome == "complete" and row.ended is not None]
+    # An earlier startup is preferred, then a startup of the same node, and then the nearest.
     best = min(complete, key=lambda row: (row.began > at, row.node != node, abs(row.began - at)), default=None)
     return GoodRun(best.node, best.began, best.ended, "startup") if best else None
 
@@ -102,9 +109,9 @@ def _compare_versions(store: Store, node: str, at: float, run: GoodRun, relation
     """Return the versions that differ: the distribution, the packages of what failed, and the cluster software."""
     failed, good = read_versions(store, node, at), read_versions(store, run.node, run.ended)
     differing = [name for name in sorted(failed.keys() & good.keys()) if failed[name].text != good[name].text]
-    own = [name for name in differing if any(tie.kind in ("failed", "error") for tie in relations.find(name))]
+    related = [name for name in differing if any(tie.kind in ("failed", "error") for tie in relations.find(name))]
     # With another distribution every package differs, so one version of the cluster software is enough.
-    ranked = [DISTRIBUTION, *own, *PLATFORM[:1]] if DISTRIBUTION in differing else [*own, *PLATFORM]
+    ranked = [DISTRIBUTION, *related, *PLATFORM[:1]] if DISTRIBUTION in differing else [*related, *PLATFORM]
     names = [name for name in dict.fromkeys(ranked) if name in differing][:MAX_VERSIONS]
     return [_make_version(name, failed[name].text, good[name].text) for name in names]
 

@@ -1,8 +1,19 @@
-"""Take the first entries of the lists of `pcmklog evidence` for the comparisons, without routine and mere effects."""
+"""Select the few changes, differences and unusual lines that a report shows for a failure.
+
+The input is the ranked lists of `pcmklog evidence`, whose entries are called leads. Routine entries and consequences of
+the failure are left out. These attributes say how a lead is connected with the failure:
+
+- `relations` are the names that a lead of any list shares with the failure, such as a resource or a path in the error.
+- `change.link.kind` says why a changed object matters. It is "error" for a file that the error mentions, "subsystem"
+  for a change that is only in the same area, such as the network, and "none" for a change that is only recent.
+- `change.is_linked` is true if that link is a shared object, and not just a shared area or class of errors.
+- `change.strength` is "strong" if the link is direct and scores highly (see `changes/ranking.py`).
+"""
 
 from collections.abc import Container, Iterator, Sequence
 from itertools import islice
 
+from pcmklog.common.times import is_before
 from pcmklog.common.windows import CIB_COMMAND_S, OUTPUT_DELAY_S, ROUNDING_S
 from pcmklog.incidents.comparisons.collect import Leads
 from pcmklog.incidents.comparisons.comparison import Comparison
@@ -17,7 +28,9 @@ from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.logs.lines import LogLine
 
 MAX_CHANGES, MAX_DIFFERENCES, MAX_NEW_LINES = 3, 2, 3
-LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0  # points
+# The lowest scores that are shown.  Before its weights are applied, a change gets about 10 points for an object that
+# the error mentions, 4.5 for the same subsystem, and 1 to 3 for being recent.
+LEAST_CHANGE, LEAST_DIFFERENCE, LEAST_NEW_LINE = 3.5, 4.0, 4.0
 NEAR_BEFORE_S, NEAR_AFTER_S = 60.0, 30.0  # around a failure, in which a line needs no name in common with the failure
 
 
@@ -45,6 +58,7 @@ def _precedes_failure(lead: Lead, comparison: Comparison) -> bool:
 
 
 def _is_trigger(lead: Lead, triggers: Sequence[float]) -> bool:
+    """Return whether a lead is one of the triggering commands, or the update of the CIB that such a command made."""
     delay_s = CIB_COMMAND_S if isinstance(lead.subject, Change) else 0.0
     return lead.at is not None and any(0.0 <= lead.at - at <= delay_s for at in triggers)
 
@@ -60,17 +74,17 @@ def _may_matter(lead: Lead, comparison: Comparison) -> bool:
         return lead.relations[0].kind != "failed"  # that is the failure itself
     if change.is_linked:
         return True
-    is_over = (
-        isinstance(subject, JobRun) and subject.ended is not None and subject.ended < comparison.at - OUTPUT_DELAY_S
-    )
-    return not is_over and (change.link.kind != "none" or not lead.is_routine)
+    if isinstance(subject, JobRun) and is_before(subject.ended, comparison.at - OUTPUT_DELAY_S):
+        return False  # an unrelated job that had already ended
+    return change.link.kind != "none" or not lead.is_routine
 
 
 def _may_cib_change_matter(update: Change, comparison: Comparison, *, has_strong_link: bool) -> bool:
     if update.created or update.is_of_agent:
         return has_strong_link
     failed = comparison.failed
-    if failed and failed.kind == "operation" and failed.operation in ("start", "promote") and comparison.last_lines:
+    is_failed_start = failed is not None and failed.kind == "operation" and failed.operation in ("start", "promote")
+    if is_failed_start and comparison.last_lines:
         # Constraints, standby mode and meta attributes decide where an operation runs, but not whether it succeeds.
         return any(value.kind in ("parameter", "operation") for value in update.values)
     return True
@@ -91,7 +105,7 @@ def select_new_lines(leads: Leads, comparison: Comparison, cited: Container[obje
 
 
 def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
-    shown = {list_message_words(one.line.message) for one in comparison.last_lines}
+    shown = {list_message_words(last.line.message) for last in comparison.last_lines}
     changes = {lead.proof for lead in comparison.changes}
     for lead in leads.new:
         if not isinstance(lead.subject, NewLine) or lead.is_routine or lead.score < LEAST_NEW_LINE:
@@ -99,16 +113,22 @@ def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
         line = lead.subject.line
         if line.proof in changes or list_message_words(line.message) in shown or _is_effect(line, comparison):
             continue
-        earlier = (one for one in leads.find_histories(line) if one.first_ts < comparison.at - NEAR_BEFORE_S)
+        earlier = (seen for seen in leads.find_histories(line) if seen.first_ts < comparison.at - NEAR_BEFORE_S)
         if len({history.node for history in earlier}) > 1:  # several nodes logged it while all was well
             continue
-        is_related = _shares_name(lead, comparison)
-        if _is_of_failure(lead, line, comparison) if is_related else _coincides(line, leads, comparison):
+        if _shares_name(lead, comparison):
+            is_relevant = _is_of_failure(lead, line, comparison)
+        else:
+            is_relevant = _coincides(line, leads, comparison)
+        if is_relevant:
             yield line
 
 
 def _shares_name(lead: Lead, comparison: Comparison) -> bool:
-    """Return whether a lead shares a name with the failure.  A node or a link does not depend on any service."""
+    """Return whether a lead shares a name with the failure.
+
+    A "needed" relation counts only for a resource, because a node or a link does not depend on any service.
+    """
     is_of_resource = comparison.failed is None or comparison.failed.kind == "operation"
     return any(is_of_resource or relation.kind != "needed" for relation in lead.relations)
 
@@ -121,9 +141,9 @@ def _is_effect(line: LogLine, comparison: Comparison) -> bool:
         return False
     failed = comparison.failed
     if failed and failed.kind == "operation":
-        return failed.operation != FENCING
-    has_last_words = any(one.line.ts > comparison.at - OUTPUT_DELAY_S for one in comparison.last_lines)
-    if failed and failed.kind == "startup" and has_last_words:  # the other daemons only lose their connections
+        return failed.operation != FENCING  # after a resource's failure, the cluster's lines are only its reaction
+    has_final_lines = any(last.line.ts > comparison.at - OUTPUT_DELAY_S for last in comparison.last_lines)
+    if failed and failed.kind == "startup" and has_final_lines:  # the other daemons only lose their connections
         return line.ts > comparison.at - ROUNDING_S
     return line.ts > comparison.at + ROUNDING_S
 
@@ -131,15 +151,17 @@ def _is_effect(line: LogLine, comparison: Comparison) -> bool:
 def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
     """Return whether a line that shares a name with the failure adds to it, rather than being of an earlier run."""
     failed, success = comparison.failed, comparison.success
-    is_own = any(relation.kind == "failed" for relation in lead.relations)
+    names_failed_object = any(relation.kind == "failed" for relation in lead.relations)
     if AGENT.fullmatch(line.program):
         if line.ts < comparison.at - ASSUMED_OPERATION_S:  # agents report many errors in probes that go well
             return False
         is_in_run = failed is not None and line.node == failed.node and line.ts <= comparison.at + OUTPUT_DELAY_S
-        return not (is_own and is_in_run and comparison.last_lines)
+        is_covered_by_last_lines = names_failed_object and is_in_run and bool(comparison.last_lines)
+        return not is_covered_by_last_lines
     if failed and failed.kind == "operation" and line.node != failed.node:
         return isinstance(lead.subject, NewLine) and lead.subject.is_trouble
-    return not (success and success.node == line.node and line.ts < success.at)
+    precedes_success = success is not None and success.node == line.node and line.ts < success.at
+    return not precedes_success
 
 
 def _coincides(line: LogLine, leads: Leads, comparison: Comparison) -> bool:
@@ -155,4 +177,5 @@ def _coincides(line: LogLine, leads: Leads, comparison: Comparison) -> bool:
     is_later = any(history.last_ts > focus.until + NEAR_AFTER_S for history in histories)
     if comparison.failed and comparison.failed.kind == "operation" and line.node != comparison.failed.node:
         return False
-    return not (is_on_several_nodes or is_earlier or is_later)
+    is_background_noise = is_on_several_nodes or is_earlier or is_later
+    return not is_background_noise

@@ -39,8 +39,14 @@ def find_failed_refencings(findings: Sequence[Finding]) -> dict[str, Finding]:
         if finding.code in graph.fencings and finding.variant not in NOT_DONE and finding.node and at is not None:
             fenced[finding.node] = max(at, fenced.get(finding.node, at))
     # The less severe findings of these rules are about unfencing, or about an operation that is still pending.
-    failures = (one for one in findings if one.code in graph.failed_fencings and one.severity == "critical")
-    return {one.node: one for one in failures if one.node and one.at is not None and one.at > fenced.get(one.node, inf)}
+    failures = (
+        failure for failure in findings if failure.code in graph.failed_fencings and failure.severity == "critical"
+    )
+    return {
+        failure.node: failure
+        for failure in failures
+        if failure.node and failure.at is not None and failure.at > fenced.get(failure.node, inf)
+    }
 
 
 @cache
@@ -54,12 +60,12 @@ def load_finding_roles() -> dict[str, Any]:
 
 @cache
 def load_lessons() -> dict[str, Any]:
-    """Return the table."""
+    """Return `lessons.toml`."""
     return packaged.table(__package__, "lessons.toml")
 
 
 def find_lesson(finding: Finding, key: str) -> str:
-    """Return an entry for a finding: that of its variant, else of its operation, else of its code."""
+    """Return a key, such as `repair`, of a rule's lessons: for the finding's variant, its operation, or any case."""
     lessons = find_table(finding.code).lessons
     variants = (*filter(None, (finding.variant, finding.operation)), "")
     values = (lesson.get(key, finding) for variant in variants for lesson in lessons if lesson.variant == variant)
@@ -67,13 +73,13 @@ def find_lesson(finding: Finding, key: str) -> str:
 
 
 def describe_risk(finding: Finding) -> str:
-    """Return a finding's `risk`; of several lines, those for whose placeholders it has values."""
+    """Return a finding's `risk`.  Of several lines, only those are used whose placeholders the finding can fill."""
     lines = find_lesson(finding, "risk").splitlines()
     known = (line for line in lines if len(lines) == 1 or all(map(finding.extra.get, PLACEHOLDER.findall(line))))
     return fill_placeholders(" ".join(known), finding.extra)
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:
-    """Return an entry for a class of causes."""
-    own = (entry for entry in list_service_reasons() if entry["name"] == reason)
-    return str((load_lessons()["reason"].get(reason) or next(own, {})).get(key, ""))
+    """Return a key of the lesson for a class of causes, from `lessons.toml` or else from a service file."""
+    of_services = (entry for entry in list_service_reasons() if entry["name"] == reason)
+    return str((load_lessons()["reason"].get(reason) or next(of_services, {})).get(key, ""))

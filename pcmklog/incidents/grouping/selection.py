@@ -2,6 +2,7 @@
 
 The selection has every entry of the incident's period except routine ones, and the entries that the diagnosis cites.
 It therefore also has the events of another incident that overlaps this one, and says which rows are unrelated.
+A *place* is the index of an entry in the timeline.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -71,9 +72,9 @@ class Selection:
         for event in (event for event in self._cited if event.is_of_cause):
             matching = _find_matches(timeline, event)
             if matching and places.isdisjoint(matching):  # the event is routine, or lies outside the period
-                places.add(
-                    min(matching, key=lambda at: (timeline[at].is_routine, round(abs(timeline[at].ts - event.at))))
-                )
+                # An entry that is not routine is preferred, and then the nearest.
+                best = min(matching, key=lambda at: (timeline[at].is_routine, round(abs(timeline[at].ts - event.at))))
+                places.add(best)
         places.update([*_find_package_commands(timeline, places)])
         entries = [timeline[place] for place in sorted(places)]
         return date_entries(entries, report.incident.outages, (claim.outage for claim in report.outages))
@@ -172,9 +173,9 @@ def _find_late_start_commands(timeline: Sequence[Entry], period: Period) -> Iter
 
 
 def _find_mode_beginnings(timeline: Sequence[Entry], period: Period) -> Iterator[int]:
-    """Yield the places at which the unmanaged states began that ended in the period of the incident.
+    """Yield where each maintenance mode or unmanaged state began that ended during the incident.
 
-    If a command began such a state, the place is that of the command.
+    If that beginning is a routine entry and a command preceded it, the place is that of the command.
     """
     for end in select_between(timeline, period.since, period.until):
         if end.kind not in MODE_BEGINNINGS:
@@ -202,7 +203,7 @@ def _fill_short_gaps(timeline: Sequence[Entry], period: Period, events: Sequence
 
 
 def _find_fruitless_starts(timeline: Sequence[Entry], places: range) -> Iterator[int]:
-    """Yield the places of the starts of the cluster software that led to its failure, or not to the node's return."""
+    """Yield the places of the starts of the cluster software after which it failed, or the node did not join."""
     went_well: dict[str | None, bool] = {}
     for place in reversed(places):
         entry = timeline[place]
@@ -226,11 +227,8 @@ def _find_failed_starts(timeline: Sequence[Entry], places: range) -> Iterator[in
             starts[software] = place
             continue
         start = starts.pop(software, None)
-        if (
-            start is not None
-            and entry.kind == "start-failed"
-            and entry.ts - timeline[start].ts <= SAME_SOFTWARE_FAILURE_S
-        ):
+        is_failure = entry.kind == "start-failed"
+        if is_failure and start is not None and entry.ts - timeline[start].ts <= SAME_SOFTWARE_FAILURE_S:
             yield start
 
 

@@ -1,5 +1,8 @@
 """Find the stops that belong to no incident: planned work, other planned interruptions, and the rest.
 
+*Work* is one run of a known procedure, such as a rolling upgrade, and a *misstep* is a deviation from that procedure.
+The *order* of a stop is the command or change that requested it.
+
 Together with the incidents, these stops account for each outage once.  Every total is a sum of `ServiceOutage` rows.
 """
 
@@ -13,7 +16,8 @@ from pcmklog.incidents.claims.concluded import is_misstep
 from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.state.nodes.absences import read_absences
+from pcmklog.model import Line
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.procedures.model import STEP_REACTION_S, Work
 from pcmklog.state.procedures.work import PROCEDURE_STEP_GAP_S, list_work
@@ -31,7 +35,11 @@ PROBING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
 
 class ToldWork(NamedTuple):
-    """A piece of work with the outages that no incident has, and the incidents that began during it."""
+    """Planned work, with the outages that no incident has, and the incidents that began during it.
+
+    Work `is_minor` if it is routine, if all its missteps are already reported as causes, or if it has no misstep and is
+    not the last work before an incident.
+    """
 
     work: Work
     outages: tuple[Outage, ...]
@@ -61,33 +69,47 @@ def select_work(
     """
     incidents = [*(report.incident for report in reports), *window.others]
     planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
-    told = {row for incident in incidents for row in incident.outages}
-    costs: dict[int, list[Outage]] = {}
-    for stop in group_by_service(row for row in list_interrupted(store) if row not in told) if planned else ():
-        numbers = [_find_owner(planned, row, ordered.get(row, -inf)) for row in stop]
-        of_stop = max(numbers) if all(row.ended for row in stop) else NO_WORK  # the rest of a group goes with a member
-        for row, number in zip(stop, numbers, strict=True):
-            costs.setdefault(of_stop if number == NO_WORK else number, []).append(row)
-    causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
-    blamed = {claim.evidence[0]: incident for claim, incident in causes}
+    in_incidents = {row for incident in incidents for row in incident.outages}
+    outages_by_work = _assign_outages(store, planned, in_incidents, ordered) if planned else {}
+    blamed = _map_blamed_missteps(reports)
     found = []
     for number, work in enumerate(planned):
         if work.began <= window.until and window.since <= work.ended:
             caused = [blamed.get(misstep.proof) for misstep in work.missteps]
             hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
-            is_near = any(_find_work_before(planned, incident) is work for incident in incidents)
-            is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not is_near)
-            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
-    return [told for told in found if window.is_about(row.resource for row in told.outages)]
+            precedes_incident = any(_find_work_before(planned, incident) is work for incident in incidents)
+            is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not precedes_incident)
+            found.append(ToldWork(work, (*outages_by_work.get(number, ()),), hit, is_minor))
+    return [entry for entry in found if _is_in_scope(entry.outages, window)]
+
+
+def _map_blamed_missteps(reports: Sequence[IncidentReport]) -> dict[int | Line, Incident]:
+    """Return the incidents that a misstep caused, by the line that proves the misstep."""
+    return {claim.evidence[0]: report.incident for report in reports for claim in report.cause if is_misstep(claim)}
+
+
+def _assign_outages(
+    store: Store, planned: Sequence[Work], in_incidents: set[Outage], ordered: Mapping[Outage, float]
+) -> dict[int, list[Outage]]:
+    """Return the outages outside the incidents by the index of their work in `planned`, or under `NO_WORK`."""
+    by_work: dict[int, list[Outage]] = {}
+    for stop in group_by_service(row for row in list_interrupted(store) if row not in in_incidents):
+        numbers = [_find_owner(planned, row, ordered.get(row, -inf)) for row in stop]
+        # If a whole group came back, a member without work of its own belongs to the work that stopped the others.
+        of_group = max(numbers) if all(row.ended for row in stop) else NO_WORK
+        for row, number in zip(stop, numbers, strict=True):
+            by_work.setdefault(of_group if number == NO_WORK else number, []).append(row)
+    return by_work
 
 
 def _find_owner(planned: Sequence[Work], outage: Outage, ordered: float) -> int:
-    """Return the place of the work with the latest step that can have made an outage."""
+    """Return the index of the work with the latest step that can have caused an outage, or `NO_WORK`."""
     dates = (work.date_step_for(outage, ordered) for work in planned)
     return max(((at, number) for number, at in enumerate(dates) if at is not None), default=(0.0, NO_WORK))[1]
 
 
 def _is_repair(work: Work, incident: Incident) -> bool:
+    """Return whether work began while an incident lasted.  Any routine work counts if the incident is still open."""
     if incident.began is None or work.began <= incident.began + SAME_MOMENT_S:
         return False
     is_down = incident.is_open and work.procedure.is_routine
@@ -103,11 +125,12 @@ def _find_work_before(planned: Sequence[Work], incident: Incident) -> Work | Non
 
 
 def _is_hit(work: Work, incident: Incident, after_s: float = STEP_REACTION_S) -> bool:
+    """Return whether an incident began during some work, or at most `after_s` seconds after it."""
     return incident.began is not None and work.began - SAME_MOMENT_S <= incident.began <= work.ended + after_s
 
 
 class Stops(NamedTuple):
-    """The stops of a cluster that are in no incident; nobody has looked for the orders of the `older` ones."""
+    """The stops that belong to no incident.  The orders of the `older` ones, beyond `MAX_EXAMINED`, are unknown."""
 
     store: Store
     planned: Sequence[Stop]
@@ -119,47 +142,68 @@ class Stops(NamedTuple):
 def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Window | None = None) -> Stops:
     """Return the planned interruptions and the other stops: together they have each outage that no incident has.
 
-    Work that began an incident is not planned.  Beside incidents, a node that only left is not told.
+    An interruption during which an incident began does not count as planned.  A node that left without interrupting a
+    service is listed only if there is no incident.
     """
     window = window or Window(-inf, inf)
-    since, until, incidents = window.since, window.until, [*(one.incident for one in reports), *window.others]
-    told = {row for incident in incidents for row in incident.outages}
-    found = [one for one in find_planned(store, since, until) if told.isdisjoint(one.outages)]
+    since, until = window.since, window.until
+    incidents = [*(report.incident for report in reports), *window.others]
+    accounted = {row for incident in incidents for row in incident.outages}
+    requested = [stop for stop in find_planned(store, since, until) if accounted.isdisjoint(stop.outages)]
     begins = sorted(incident.began for incident in incidents if incident.began is not None)
-    planned = [*filter(None, (_select_untouched(one, begins) for one in found))]
-    told.update(row for one in planned for row in one.outages)
-    left = group_by_service(row for row in list_interrupted(store) if row not in told and since <= row.began <= until)
-    away = {absence for one in planned for absence in one.absences}
-    absences = [
-        one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
-    ]
-    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
-    ordered = {row: stop.order.ts for stop in found for row in stop.outages}
-    ordered |= {row: stop.order.ts for stop in others if stop.order for row in stop.outages}
-    work = select_work(store, reports, window, ordered)
-    others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
-    of_work = [
-        stop for stop in others if (own := _find_work(stop, work)) and own.outcome == "finished" and _is_over(stop)
-    ]
-    stops = sorted([*(Stop(one.order.ts, *one) for one in planned), *of_work], key=lambda stop: stop.ts)
-    dated = Stops(
-        store,
-        [one for one in stops if window.is_about(row.resource for row in one.outages)],
-        [one for one in others if one not in of_work and window.is_about(row.resource for row in one.outages)],
-        [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
-        work,
+    planned = [*filter(None, (_select_untouched(stop, begins) for stop in requested))]
+    accounted.update(row for stop in planned for row in stop.outages)
+    left = group_by_service(
+        row for row in list_interrupted(store) if row not in accounted and since <= row.began <= until
     )
-    return _open_unwatched_begins(dated)
+    absences = _list_other_absences(store, planned, window)
+    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
+    work = select_work(store, reports, window, _map_order_times(requested, others))
+    stops = _classify_stops(store, planned, others, work)
+    in_window = stops._replace(
+        planned=[stop for stop in stops.planned if _is_in_scope(stop.outages, window)],
+        others=[stop for stop in stops.others if _is_in_scope(stop.outages, window)],
+        older=[rows for rows in left[:-MAX_EXAMINED] if _is_in_scope(rows, window)],
+    )
+    return _open_unwatched_begins(in_window)
+
+
+def _list_other_absences(store: Store, planned: Sequence[Interruption], window: Window) -> list[Absence]:
+    """Return the orderly departures of nodes in a time range that are part of no planned interruption."""
+    known = {absence for stop in planned for absence in stop.absences}
+    orderly = (absence for absence in read_absences(store) if absence.is_planned and absence not in known)
+    return [absence for absence in orderly if window.since <= absence.left <= window.until]
+
+
+def _map_order_times(requested: Sequence[Interruption], others: Sequence[Stop]) -> dict[Outage, float]:
+    times = {row: stop.order.ts for stop in requested for row in stop.outages}
+    return times | {row: stop.order.ts for stop in others if stop.order for row in stop.outages}
+
+
+def _classify_stops(
+    store: Store, planned: Sequence[Interruption], others: Sequence[Stop], work: Sequence[ToldWork]
+) -> Stops:
+    """Return the stops, of which the `others` count as planned too if they are over and belong to finished work."""
+    others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
+    in_finished_work = [
+        stop for stop in others if (entry := _find_work(stop, work)) and entry.outcome == "finished" and _is_over(stop)
+    ]
+    stops = sorted([*(Stop(stop.order.ts, *stop) for stop in planned), *in_finished_work], key=lambda stop: stop.ts)
+    return Stops(store, stops, [stop for stop in others if stop not in in_finished_work], (), work)
+
+
+def _is_in_scope(outages: Iterable[Outage], window: Window) -> bool:
+    return window.is_about(row.resource for row in outages)
 
 
 def _open_unwatched_begins(stops: Stops) -> Stops:
-    """Return the stops without an earliest begin for the services that nobody had watched until they were stopped."""
+    """Return the stops with an unknown earliest beginning for each service that was not monitored before its stop."""
     services = index_services(stops.store)
     opened = {
         row: row._replace(earliest=None, basis="assumed")
-        for told in stops.work
-        for row in told.outages
-        if row.ended and told.work.is_unwatched_before(row, services[row.resource].parent)
+        for entry in stops.work
+        for row in entry.outages
+        if row.ended and entry.work.is_unwatched_before(row, services[row.resource].parent)
     }
 
     def reopen(rows: Sequence[Outage]) -> tuple[Outage, ...]:
@@ -169,7 +213,7 @@ def _open_unwatched_begins(stops: Stops) -> Stops:
         planned=[stop._replace(outages=reopen(stop.outages)) for stop in stops.planned],
         others=[stop._replace(outages=reopen(stop.outages)) for stop in stops.others],
         older=[*map(reopen, stops.older)],
-        work=[told._replace(outages=reopen(told.outages)) for told in stops.work],
+        work=[entry._replace(outages=reopen(entry.outages)) for entry in stops.work],
     )
 
 
@@ -178,26 +222,29 @@ def _is_over(stop: Stop) -> bool:
 
 
 def _find_work(stop: Stop, work: Sequence[ToldWork]) -> ToldWork | None:
-    """Return the work whose entry tells all of a stop."""
-    for told in work:
-        holds = told.work.select("stop", "fence")
+    """Return the work that accounts for all outages and absent nodes of a stop."""
+    for entry in work:
+        holds = entry.work.select("stop", "fence")
         is_out = (any(hold.node == away.node and hold.covers(away.noticed) for hold in holds) for away in stop.absences)
-        if {*stop.outages} <= {*told.outages} and all(is_out):
-            return told
+        if {*stop.outages} <= {*entry.outages} and all(is_out):
+            return entry
     return None
 
 
 def _find_order_in_work(stop: Stop, work: Sequence[ToldWork]) -> Order | None:
     """Return the command for a whole procedure that was running at a stop."""
-    told = _find_work(stop, work)
-    commands = (mark.command for mark in (told.work.marks if told else ()))
+    entry = _find_work(stop, work)
+    commands = (mark.command for mark in (entry.work.marks if entry else ()))
     return next((command for command in commands if command and command.ts <= stop.ts <= (command.until or -inf)), None)
 
 
 def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> Interruption | None:
-    """Return what was over before an incident began: the services may be back long before the node is."""
+    """Return the whole interruption, or else only its outages, provided that no incident began during that part.
+
+    The services may be back long before the node is, so a later incident leaves their interruption a planned one.
+    """
     parts = [interruption, interruption._replace(absences=())] if interruption.outages else [interruption]
-    return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + PROBING_S)), None)
+    return next((part for part in parts if not has_time_between(begins, part.order.ts, part.until + PROBING_S)), None)
 
 
 class ServiceOutage(NamedTuple):

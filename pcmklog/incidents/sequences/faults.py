@@ -1,4 +1,8 @@
-"""Find the steps of startups and shutdowns that went wrong, and the sequences that are missing, by `faults.toml`."""
+"""Find the steps of startups and shutdowns that went wrong, and the startups and shutdowns that are missing.
+
+A *sequence* is one startup or shutdown of a node. `faults.toml` says which step of a sequence each finding is about.
+For example, a finding CFG701 marks the step "configuration read" of the node's startup as "failed".
+"""
 
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -9,6 +13,7 @@ from typing import Any, Literal, NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.common.table_keys import read_records
+from pcmklog.common.times import is_at_or_after
 from pcmklog.common.windows import LONGEST_STARTUP_S, ROUNDING_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.daemons import get_role
@@ -21,12 +26,12 @@ from pcmklog.words import fill_placeholders
 
 STARTS = ("pacemakerd started", "Corosync started")
 FAILED_OUTCOMES = ("refused", "failed", "crashed")
-EARLY = "<early>"
+EARLY = "<early>"  # the step that came too early; `faults.toml` explains all placeholders
 PARENT_ROLES = ("messaging", "mcp", "remote")
 
 
 class FaultModel(NamedTuple):
-    """An entry of `faults.toml`."""
+    """An entry of `faults.toml`, whose header explains the keys."""
 
     code: str
     kind: str
@@ -92,24 +97,24 @@ def map_faults(sequences: Sequence[SequenceRecord], findings: Iterable[Finding])
         if finding.at is None or finding.severity == "info":
             continue
         for model in load_fault_models().get(finding.code, ()):
-            own = by_node.get((finding.node, model.kind), [])
+            candidates = by_node.get((finding.node, model.kind), [])
             if model.is_between_nodes:
-                own = [one for one in sequences if one.node in finding.nodes and one.kind == model.kind]
-            if model.matches(finding) and (found := [*_list_marks(own, finding, finding.at, model)]):
+                candidates = [other for other in sequences if other.node in finding.nodes and other.kind == model.kind]
+            if model.matches(finding) and (found := [*_list_marks(candidates, finding, finding.at, model)]):
                 marks += found
                 break
     faults: dict[int, list[SequenceFault]] = {}
     for sequence, fault in sorted(marks, key=lambda mark: _rank(mark[1])):
-        own_faults = faults.setdefault(sequence.id, [])
+        marked = faults.setdefault(sequence.id, [])
         # Findings that rest on the same line describe one event, which is shown as one step.
-        same = next((other for other in own_faults if _rest_on_same_line(other, fault)), None)
-        own_faults.append(same._replace(finding=fault.finding) if same else fault)
+        same = next((other for other in marked if _rest_on_same_line(other, fault)), None)
+        marked.append(same._replace(finding=fault.finding) if same else fault)
     return faults
 
 
-def _rest_on_same_line(one: SequenceFault, other: SequenceFault) -> bool:
-    first_lines = one.finding.evidence[:1], other.finding.evidence[:1]
-    return bool(one.model.result and other.model.result and first_lines[0]) and first_lines[0] == first_lines[1]
+def _rest_on_same_line(fault: SequenceFault, other: SequenceFault) -> bool:
+    first_lines = fault.finding.evidence[:1], other.finding.evidence[:1]
+    return bool(fault.model.result and other.model.result and first_lines[0]) and first_lines[0] == first_lines[1]
 
 
 def _rank(fault: SequenceFault) -> tuple[bool, bool, float | None, str]:
@@ -117,15 +122,15 @@ def _rank(fault: SequenceFault) -> tuple[bool, bool, float | None, str]:
 
 
 def _list_marks(
-    own: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel
+    sequences: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel
 ) -> Iterator[tuple[SequenceRecord, SequenceFault]]:
     """Yield the sequence of a finding, and those that failed in the same way one after the other while it lasted."""
-    place = _find_place(own, finding, at, model)
-    if place is None or (fault := _build_fault(own[place], finding, model)) is None:
+    place = _find_place(sequences, finding, at, model)
+    if place is None or (fault := _build_fault(sequences[place], finding, model)) is None:
         return
-    first = own[place]
+    first = sequences[place]
     yield first, fault
-    later = own[place + 1 : bisect_right(own, finding.until or -inf, key=lambda sequence: sequence.began)]
+    later = sequences[place + 1 : bisect_right(sequences, finding.until or -inf, key=lambda sequence: sequence.began)]
     for turn in takewhile(lambda turn: _is_repetition(turn, first, finding), later):
         yield turn, fault._replace(at=turn.ended, is_repeated=True)
 
@@ -138,11 +143,11 @@ def _cites_failure(finding: Finding, sequence: SequenceRecord) -> bool:
     return any(failure.event in finding.evidence for failure in sequence.failures)
 
 
-def _find_place(own: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel) -> int | None:
-    """Return which sequence began last before a finding and lasted to it, or else began in that second."""
-    following = bisect_right(own, at, key=lambda sequence: sequence.began)
-    for place in range(max(following - 1, 0), min(following + 1, len(own))):
-        sequence = own[place]
+def _find_place(sequences: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel) -> int | None:
+    """Return the index of the sequence during which a finding occurred, or else of the one that began just after it."""
+    following = bisect_right(sequences, at, key=lambda sequence: sequence.began)
+    for place in range(max(following - 1, 0), min(following + 1, len(sequences))):
+        sequence = sequences[place]
         ended = min(sequence.ended, sequence.began + LONGEST_STARTUP_S) if model.kind == "startup" else sequence.ended
         is_inside = sequence.began - max(model.lead, min(ROUNDING_S, model.within)) <= at <= ended + model.within
         has_outcome = not model.outcomes or sequence.outcome in model.outcomes
@@ -169,11 +174,7 @@ def _find_subject(model: FaultModel, finding: Finding, sequence: SequenceRecord)
     """Return the daemon or resource that the step of an entry names; nothing if it is not known."""
     if "<awaited>" in model.step:
         stopped = sequence.find_step("Pacemaker stopped")
-        if (
-            stopped
-            and finding.at is not None
-            and finding.at >= max(stopped.ts - ROUNDING_S, sequence.began + ROUNDING_S)
-        ):
+        if stopped and is_at_or_after(finding.at, max(stopped.ts - ROUNDING_S, sequence.began + ROUNDING_S)):
             return COROSYNC  # the wait began only when Pacemaker was gone
         return _find_awaited(sequence) or ""
     if "<resource>" in model.step:
@@ -192,7 +193,7 @@ def _name_step(model: FaultModel, subject: str, sequence: SequenceRecord) -> str
 
 
 def _find_awaited(sequence: SequenceRecord) -> str | None:
-    """Return the daemon after whose signal a shutdown stood still for longest."""
+    """Return the daemon for whose exit a shutdown waited longest."""
     times = {step.step: step.ts for step in reversed(sequence.steps)}  # the last step comes first
     waits, following = {}, inf
     for step, at in times.items():
@@ -229,18 +230,18 @@ class MissingSequence(NamedTuple):
 def list_missing_sequences(
     sequences: Sequence[SequenceRecord], findings: Sequence[Finding], fencings: Iterable[FencingRow]
 ) -> list[MissingSequence]:
-    """Return at most one of each kind between two sequences of a node, in order of time."""
+    """Return the missing sequences in order of time, with at most one of each kind between two logged sequences."""
     by_node: dict[str, list[SequenceRecord]] = {}
     for sequence in sequences:
         by_node.setdefault(sequence.node, []).append(sequence)
     found: dict[tuple[str, str, int], MissingSequence] = {}
     signs = [*_list_abrupt_ends(findings, fencings), *_list_failed_starts(findings)]
     for sign in sorted(signs, key=lambda sign: sign.at):
-        own = by_node.get(sign.node, [])
-        place = bisect_right(own, sign.at, key=lambda sequence: sequence.began)
-        before, after = own[place - 1] if place else None, own[place] if place < len(own) else None
+        of_node = by_node.get(sign.node, [])
+        place = bisect_right(of_node, sign.at, key=lambda sequence: sequence.began)
+        before, after = of_node[place - 1] if place else None, of_node[place] if place < len(of_node) else None
         is_unlisted = _finds_stopped_node if sign.kind == "startup" else _ends_running_node
-        if is_unlisted(sign, before, after) and not _is_of_failed_startup(sign, own[max(place - 2, 0) : place]):
+        if is_unlisted(sign, before, after) and not _is_of_failed_startup(sign, of_node[max(place - 2, 0) : place]):
             missing = found.setdefault((sign.node, sign.kind, place), MissingSequence(sign.node, sign.kind, []))
             missing.signs.append(sign)
     return [*found.values()]
@@ -282,7 +283,7 @@ def _list_abrupt_ends(findings: Iterable[Finding], fencings: Iterable[FencingRow
 
 def _is_of_failed_startup(sign: Sign, latest: Sequence[SequenceRecord]) -> bool:
     """Return whether a failed start is the logged startup that has just ended in a shutdown."""
-    startups = (one for one in latest if one.kind == sign.kind == "startup" and one.outcome in BAD_OUTCOMES)
+    startups = (record for record in latest if record.kind == sign.kind == "startup" and record.outcome in BAD_OUTCOMES)
     return any(sign.at - startup.ended <= 2 * ROUNDING_S for startup in startups)
 
 
@@ -294,7 +295,10 @@ def _finds_stopped_node(sign: Sign, before: SequenceRecord | None, after: Sequen
 
 
 def _ends_running_node(end: Sign, before: SequenceRecord | None, after: SequenceRecord | None) -> bool:
-    """Return whether no sequence accounts for an end; a node may outlive its fencing, or be back before the result."""
+    """Return whether a node ended abruptly and no logged sequence accounts for that end.
+
+    A fencing operation alone does not count if the node survived it, or was back before the result was logged.
+    """
     if before and before.outcome in ("killed", "crashed", "failed"):
         return False
     if before and before.kind == "shutdown":  # if that was complete, it was of Pacemaker alone

@@ -15,7 +15,8 @@ from pcmklog.state.sequences.record import SequenceRecord
 class NeededUnit(NamedTuple):
     """A unit that a resource turned out to need, with the claim that says so.
 
-    Of storage, `layer` names the step in place of a unit.  What `is_holder` needs the resource, and has to stop first.
+    For storage, `layer` is a key of `layers.toml` and takes the place of the unit.  With `is_holder`, the dependency is
+    reversed: the unit uses the resource, so the unit has to stop first.
     """
 
     unit: str

@@ -1,6 +1,10 @@
 """Rank the units that were starting or stopping at a failure by how likely it is that the failure concerns them.
 
-The ranking only decides which units get a row of their own.  It asserts nothing, so weak signals count too.
+The ranking only decides which units get a row of their own in the step table. It asserts nothing, so weak signals count
+too, and the points only matter relative to each other.
+
+For example, resource `app` fails to start during a boot while `vault.service` and `logrotate.service` are starting.
+`vault.service` ranks first if the error mentions its port, or if it was up during each successful start of `app`.
 """
 
 import re
@@ -27,7 +31,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_sequence
 from pcmklog.state.host.boots.unit_order import PACEMAKER
 from pcmklog.state.host.boots.unit_survey import list_unit_programs
-from pcmklog.state.host.boots.unit_times import SequenceUnits
+from pcmklog.state.host.boots.unit_times import SequenceUnits, UnitTimes
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store
@@ -60,10 +64,10 @@ class GoodRun(NamedTuple):
 
 def find_victim(store: Store, incident: IncidentReport, node: str, resource: str, at: float) -> Victim | None:
     """Return what the diagnosis knows of the failure of a resource, or of the cluster software, nearest to a time."""
-    own = [found for found in incident.findings if found.node == node and found.at is not None]
+    on_node = [found for found in incident.findings if found.node == node and found.at is not None]
     if resource:
-        own = [found for found in own if is_operation(found) and strip_instance(found.resources[0]) == resource]
-    finding = min(own, key=lambda found: (found.severity == "info", abs((found.at or at) - at)), default=None)
+        on_node = [found for found in on_node if is_operation(found) and strip_instance(found.resources[0]) == resource]
+    finding = min(on_node, key=lambda found: (found.severity == "info", abs((found.at or at) - at)), default=None)
     if finding is None or (subject := describe_subject(store, finding)) is None:
         return None
     case = Case(store, incident.incident, {found.id: found for found in incident.findings})
@@ -77,16 +81,18 @@ def find_victim(store: Store, incident: IncidentReport, node: str, resource: str
 
 
 class UnitRanking:
-    """Weighs the units of a failing sequence, whose failed operation began at `own.at`."""
+    """Weighs the units of a `failing` boot or shutdown, in which the failed operation began at `failing.at`."""
 
-    def __init__(self, own: SequenceUnits, good: Sequence[SequenceUnits], resource: str, victim: Victim | None) -> None:
-        self.store, self.node = own.store, own.sequence.node
-        self.own, self.good, self.resource, self.victim = own, good, resource, victim
+    def __init__(
+        self, failing: SequenceUnits, good: Sequence[SequenceUnits], resource: str, victim: Victim | None
+    ) -> None:
+        self.store, self.node = failing.store, failing.sequence.node
+        self.failing, self.good, self.resource, self.victim = failing, good, resource, victim
         self.ties = {tie.unit.key: tie for tie in victim.list_ties()} if victim else {}
 
     def rank(self, names: Sequence[str]) -> list[str]:
         """Return the units that matter, the most relevant one first."""
-        kept = [name for name in names if not self.own.steps[name].is_base_system or self._is_unusual(name)]
+        kept = [name for name in names if not self.failing.steps[name].is_base_system or self._is_unusual(name)]
         words = {name: _list_stems(" ".join(self._list_texts(name))) for name in kept}
         counts = Counter(word for stems in words.values() for word in stems)
 
@@ -103,13 +109,17 @@ class UnitRanking:
         return tie.thing if tie and tie.is_shown and tie.provided_name and tie.thing.kind != "device" else None
 
     def _is_unusual(self, name: str) -> bool:
-        """Return whether a standard unit contains the resource, or was there in the good sequences that log it."""
+        """Return whether a unit of the operating system is worth ranking.
+
+        These are the session or scope in which the resource runs, and units that were up in each good sequence.
+        """
         if name in self._started_with_resource:
             return name.endswith(".scope") or name.startswith("Session ")
-        if self.own.is_startup and self.own.times[name].first > self.own.at and self.own.times[name].began:
+        times = self.failing.times[name]
+        if self.failing.is_startup and times.first > self.failing.at and times.began:
             return False  # the last jobs of a boot wait for any slow unit
         shares = [self._measure_share(name, run) for run in self._same_moments if name in run.units.times]
-        return bool(shares) and min(shares) == 1 and not self.own.steps[name].is_scheduled
+        return bool(shares) and min(shares) == 1 and not self.failing.steps[name].is_scheduled
 
     def _weigh_texts(self, name: str) -> Iterator[float]:
         """Yield the points for what a unit provides, according to its name, description, file and messages."""
@@ -131,8 +141,8 @@ class UnitRanking:
             yield 2.5
 
     def _weigh_order(self, name: str) -> Iterator[float]:
-        """Yield the points for when a unit was there, at the failure and at the operations that succeeded."""
-        times = self.own.times[name]
+        """Yield the points for whether a unit was up at the failure, and during the operations that succeeded."""
+        times = self.failing.times[name]
         # A resource that has once worked without a unit does not need it.  A monitor may just not have run then.
         weight = 3 if self.victim and self.victim.failure.operation == "monitor" else 10
         yield weight * min((self._measure_share(name, run) for run in self._good_runs), default=0)
@@ -140,40 +150,52 @@ class UnitRanking:
         if name in self._started_with_resource:
             yield 6
         # Either the unit reported readiness too early, or somebody has added the order since the failure.
-        if self.own.is_ordered(name) or any(_is_awaited(run.units, name) for run in self._good_runs):
+        if self.failing.is_ordered(name) or any(_is_awaited(run.units, name) for run in self._good_runs):
             yield 3
         changed = times.ready or times.done or inf
-        if self.own.is_startup:
-            yield -8 if any(began > changed + ROUNDING_S for began in self._failed_beginnings) else 0
-            yield -1.5 if times.has_failed or changed < self._first_complaint else 0
-            yield -1 if times.first > self.own.at else 0
-            yield 0.5 / (1 + abs(changed - self.own.at) / 30)
+        if self.failing.is_startup:
+            yield from self._weigh_start(times, changed)
         else:
-            yield -2 if times.began is None else 0  # without a process or a command, its stop changes almost nothing
-            # A service may refuse its clients from the beginning of a stop that is still under way.
-            delay = self._first_complaint - (changed if changed <= self._first_complaint else times.first)
-            yield 3 / (1 + max(delay, 0)) if delay >= -ROUNDING_S / 2 else 0
+            yield from self._weigh_stop(times, changed)
+
+    def _weigh_start(self, times: UnitTimes, up_at: float) -> Iterator[float]:
+        if any(began > up_at + ROUNDING_S for began in self._failed_beginnings):
+            yield -8  # the operation failed even when the unit was up
+        if times.has_failed or up_at < self._first_complaint:
+            yield -1.5
+        if times.first > self.failing.at:
+            yield -1
+        yield 0.5 / (1 + abs(up_at - self.failing.at) / 30)  # nearness breaks ties, and counts half after 30 seconds
+
+    def _weigh_stop(self, times: UnitTimes, down_at: float) -> Iterator[float]:
+        if times.began is None:
+            yield -2  # without a process or a command, its stop changes almost nothing
+        # A service may refuse its clients from the beginning of a stop that is still under way.
+        gone_at = down_at if down_at <= self._first_complaint else times.first
+        delay = self._first_complaint - gone_at
+        if delay >= -ROUNDING_S / 2:
+            yield 3 / (1 + max(delay, 0))  # the sooner the first error followed, the more points
 
     def _list_texts(self, name: str) -> list[str]:
         """Return the name and description of a unit as one text, followed by its settings and messages."""
-        surveyed = self.own.surveyed.get(name)
-        title = f"{name.removesuffix('.service').replace('-', ' ')} {self.own.steps[name].description}"
+        surveyed = self.failing.surveyed.get(name)
+        title = f"{name.removesuffix('.service').replace('-', ' ')} {self.failing.steps[name].description}"
         return [title, *(text.text for text in (surveyed.texts if surveyed else ()) if text.origin != "description")]
 
     def _measure_share(self, name: str, run: GoodRun) -> float:
-        """Return the share of a good run in which a unit was there."""
-        if self.own.times[name].ready:
+        """Return the share of a good run, from 0 to 1, in which a unit was up."""
+        if self.failing.times[name].ready:
             run.units.add_readiness(name)
         if (times := run.units.times.get(name)) is None:
             return 0.75  # it probably came before the logger, or went after it
-        changed = inf if times.has_failed and self.own.is_startup else times.ready or times.done or inf
+        changed = inf if times.has_failed and self.failing.is_startup else times.ready or times.done or inf
         elapsed = min(max((changed - run.began) / max(run.ended - run.began, 0.001), 0), 1)
-        return 1 - elapsed if self.own.is_startup else elapsed
+        return 1 - elapsed if self.failing.is_startup else elapsed
 
     def _list_runs(self, task: str) -> list[tuple[str, float, float]]:
         """Return the node, beginning and end of the nearest good operations of the resource."""
         successes = [one for one in list_operation_successes(self.store, self.resource, task) if one.at > -inf]
-        nearest = sorted(successes, key=lambda success: abs(success.at - self.own.at))
+        nearest = sorted(successes, key=lambda success: abs(success.at - self.failing.at))
         return [
             (node, find_beginning(self.store, self.resource, task, node, ended) or ended, ended)
             for ended, node in nearest[: 4 * MAX_RUNS]
@@ -182,11 +204,11 @@ class UnitRanking:
     @cached_property
     def _good_runs(self) -> list[GoodRun]:
         """The good operations in other boots or shutdowns, and those that followed the failure in the same boot."""
-        own, runs = self.own, []
-        for node, began, ended in self._list_runs(TASKS[own.sequence.kind]):
-            if node == self.node and own.since <= ended <= own.until:
-                runs += [GoodRun(own, began, ended)] if own.is_startup and began > own.at else []
-            elif len(runs) < MAX_RUNS and (sequence := find_sequence(self.store, node, ended, own.sequence.kind)):
+        failing, runs = self.failing, []
+        for node, began, ended in self._list_runs(TASKS[failing.sequence.kind]):
+            if node == self.node and failing.since <= ended <= failing.until:
+                runs += [GoodRun(failing, began, ended)] if failing.is_startup and began > failing.at else []
+            elif len(runs) < MAX_RUNS and (sequence := find_sequence(self.store, node, ended, failing.sequence.kind)):
                 runs.append(GoodRun(SequenceUnits(self.store, sequence, began), began, ended))
         return runs
 
@@ -194,14 +216,14 @@ class UnitRanking:
     def _same_moments(self) -> list[GoodRun]:
         """For each good sequence, the resource's operation, or else the moment that corresponds to the failure."""
         runs = {run.units.sequence.id: run for run in self._good_runs}
-        moments = ((units, units.sequence.began + self.own.at - self.own.sequence.began) for units in self.good)
+        moments = ((units, units.sequence.began + self.failing.at - self.failing.sequence.began) for units in self.good)
         return [runs.get(units.sequence.id, GoodRun(units, at, at)) for units, at in moments]
 
     @cached_property
     def _started_with_resource(self) -> set[str]:
         """The units that appeared during the last start of a resource that is now stopped, such as a login session."""
-        starts = [run for run in self._list_runs("start") if run[0] == self.node and run[2] < self.own.at]
-        if self.own.is_startup or not starts:
+        starts = [run for run in self._list_runs("start") if run[0] == self.node and run[2] < self.failing.at]
+        if self.failing.is_startup or not starts:
             return set()
         steps = read_unit_changes(self.store, *starts[0], with_mounts=True)
         # A service or a mount with a longer start merely happened to finish then.
@@ -219,17 +241,17 @@ class UnitRanking:
     @cached_property
     def _failed_beginnings(self) -> list[float]:
         failure = self.victim.failure if self.victim and self.resource else None
-        return [began for began in list_failed_beginnings(failure) if began <= self.own.until] if failure else []
+        return [began for began in list_failed_beginnings(failure) if began <= self.failing.until] if failure else []
 
     @cached_property
     def _first_complaint(self) -> float:
         """When the resource or its service first showed that something was missing."""
         if self.victim is None:
-            return self.own.at
+            return self.failing.at
         failure = self.victim.failure
         complaints = [line.ts for line in list_own_lines(self.store, failure.subject) if reports_trouble(line)]
         if failure.result and failure.result.timed_out:  # it probably hung from its beginning
-            complaints.append(self.own.at + FIRST_USE_S)
+            complaints.append(self.failing.at + FIRST_USE_S)
         return min([self.victim.at, *complaints])
 
     @cached_property

@@ -65,25 +65,27 @@ def select_units(
     incident: IncidentReport | None,
 ) -> list[ShownUnit]:
     """Return the units that a proven cause names, and then those that were starting or stopping at the failure."""
-    own = SequenceUnits(store, failing, failure.began)
-    needs = [need for need in list_needs(incident) if _is_proven_in(need, own)] if incident else []
-    if not (needs or own.times):
+    failing_units = SequenceUnits(store, failing, failure.began)
+    needs = [need for need in list_needs(incident) if _is_proven_in(need, failing_units)] if incident else []
+    if not (needs or failing_units.times):
         return []
     others = [SequenceUnits(store, sequence, sequence.ended) for sequence in good]
-    overlaps = dict(_list_late_units(own, failure) if own.is_startup else _list_stopped_units(own, failure))
-    causes = {unit.name: unit for unit in (_show_cause(need, [own, *others], overlaps) for need in needs)}
+    columns = [failing_units, *others]
+    list_overlaps = _list_late_units if failing_units.is_startup else _list_stopped_units
+    overlaps = dict(list_overlaps(failing_units, failure))
+    causes = {unit.name: unit for unit in (_show_cause(need, columns, overlaps) for need in needs)}
     named = {need.logged_name for need in needs}
     candidates = [name for name in overlaps if name not in named]
     if not candidates:
         return [*causes.values()]
     resource = strip_instance(failure.resource)
     victim = find_victim(store, incident, failing.node, resource, failure.at) if incident else None
-    ranking = UnitRanking(own, others, resource, victim)
+    ranking = UnitRanking(failing_units, others, resource, victim)
     shown = [*causes.values()]
     for name in ranking.rank(candidates):
         thing = ranking.find_shared_thing(name)
         provides, link = (thing.value, thing.link) if thing else ("", "")
-        shown.append(ShownUnit(name, overlaps[name], _map_times([own, *others], name), provides=provides, link=link))
+        shown.append(ShownUnit(name, overlaps[name], _map_times(columns, name), provides=provides, link=link))
     return shown
 
 
@@ -95,31 +97,32 @@ def _is_proven_in(need: NeededUnit, units: SequenceUnits) -> bool:
 
 def _show_cause(need: NeededUnit, columns: Sequence[SequenceUnits], overlaps: Mapping[str, Overlap]) -> ShownUnit:
     """Return a unit or a storage layer that a cause names.  If systemd does not log its job, the cause has its line."""
-    own, claim = columns[0], need.claim
+    failing_units, claim = columns[0], need.claim
     logged = need.logged_name
-    name = need.name_step(own.sequence) if need.layer else need.unit
+    name = need.name_step(failing_units.sequence) if need.layer else need.unit
     times = _map_layer_times(columns, name) if need.layer else _map_times(columns, logged)
-    overlap: Overlap = overlaps.get(logged, "starting" if own.is_startup else "stopped")
+    overlap: Overlap = overlaps.get(logged, "starting" if failing_units.is_startup else "stopped")
     proof = next(iter(claim.evidence), None)
     if need.was_never_started:
         overlap = "not started"
-        times.pop(own.sequence.id, None)
+        times.pop(failing_units.sequence.id, None)
     elif need.is_holder:
         overlap = "still running"
-    elif isinstance(claim, UnitStartedLate) and claim.how == "unready" and own.sequence.id in times:
+    elif isinstance(claim, UnitStartedLate) and claim.how == "unready" and failing_units.sequence.id in times:
         overlap = "unready"
-        times[own.sequence.id] = times[own.sequence.id]._replace(ready=claim.at, ready_proof=proof)
+        times[failing_units.sequence.id] = times[failing_units.sequence.id]._replace(ready=claim.at, ready_proof=proof)
     elif proof is not None:
-        times.setdefault(own.sequence.id, UnitTimes(None, claim.at, proof))
+        times.setdefault(failing_units.sequence.id, UnitTimes(None, claim.at, proof))
     provides, link = (claim.thing, claim.link) if isinstance(claim, UnitOutOfOrder) else ("", "")
     return ShownUnit(name, overlap, times, is_cause=True, provides=provides, link=link)
 
 
 def _map_times(columns: Sequence[SequenceUnits], name: str) -> dict[int, UnitTimes]:
     """Return the times of a unit in the failing sequence, which is the first, and in the others."""
-    own = columns[0].times.get(name)
-    for units in columns[1:] if own and own.ready else ():
-        units.add_readiness(name)
+    at_failure = columns[0].times.get(name)
+    if at_failure and at_failure.ready:  # the other columns then need the time of readiness too
+        for units in columns[1:]:
+            units.add_readiness(name)
     return {units.sequence.id: units.times[name] for units in columns if name in units.times}
 
 

@@ -1,4 +1,13 @@
-"""Choose the repairs of an incident.  The step of a rule is the weakest: it counts where no other is about the same."""
+"""Choose the repair steps of an incident.
+
+Steps have two sources. The diagnosis gives *remedies* for the causes that it found, and these are always taken. Each
+rule also has general advice for its findings. Such advice is only *offered*, and is taken if no chosen step is about
+the same thing. For example, if the diagnosis found a full disk, the rule's general advice to look into the failed start
+is dropped.
+
+An *inquiry* is a step that only investigates a past event. It is usually dropped, because the report's comparisons
+already show what the step would find.
+"""
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
@@ -49,13 +58,13 @@ PARAMETERS = ("show-resource", "show-agent")
 AT_BOOT = ("enable-cluster", "enable-service")
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 CAUSE, DEVICE_VOTES = "the cause", "device-votes"
+# The entries of the table of commands whose output the bundle may already have, or that show only the present state.
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
 CLUSTER_LOG = ("read-cluster-log", "read-cluster-errors")
 FENCING = ("show-fencing-history",)
 BOOTS = ("list-boots",)
 PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-services")
 BMC_LOG = ("show-bmc-events",)
-"""Entries of the table of commands whose output the bundle may have already, or that show what has recovered."""
 FIND_CYCLE = "find-ordering-cycle"
 SIGKILL = "code=killed, status=9/KILL"
 COMMAND_BY_TOOL = {
@@ -69,7 +78,10 @@ COMMAND_BY_TOOL = {
 
 
 class RuleOffer(NamedTuple):
-    """The step of a rule.  It yields to a repair that is `about` the same: the cause, a node, a goal or the fencing."""
+    """The step of a rule, which is dropped if a chosen repair is `about` the same thing.
+
+    `about` is `CAUSE`, `FENCE_DEVICE`, a node or the name of a goal. With `is_first`, the step goes before all others.
+    """
 
     action: Action
     about: str = ""
@@ -81,12 +93,13 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
 
     Where a wrong setting led to that fencing, a device that works would only reset the node again and again.
     """
-    blocked = get_impact(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
-    return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
+    blocked = get_impact(headline.code).blocks_recovery and headline.severity == "critical"  # else nothing is blocked
+    follows_wrong_setting = bool(headline.caused_by) and causes.is_setting(root)
+    return headline if blocked and not follows_wrong_setting else root
 
 
 def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
-    """Return the remedies of the chains, and the steps of the rules for what these leave open."""
+    """Return the remedies of the diagnosis, and the steps of the rules for what the remedies leave open."""
     diagnosis = report.diagnosis or Diagnosis()
     remedies = [remedy for remedy in diagnosis.remedies if remedy.step or remedy.needs_no_step]
     chosen = [action for remedy in remedies for action in apply_remedy(store, report, remedy)]
@@ -96,7 +109,8 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
     is_answered = bool(chosen) or any(remedy.needs_no_step for remedy in remedies)
     if is_answered and not all(remedy.is_addition for remedy in diagnosis.remedies):
         settled.add(CAUSE)
-    for offer, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
+    offers = [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]
+    for offer, about, is_first in offers:
         action = _drop_inquiry(store, report, offer)
         if about not in settled and _adds_to(chosen, action, about):
             origin = (action.fault.code,) if action.fault else ()
@@ -133,7 +147,7 @@ def _drop_inquiry(store: Store, report: IncidentReport, action: Action) -> Actio
 def _offer_main_steps(
     store: Store, report: IncidentReport, diagnosed: Sequence[Action], settled: Collection[str]
 ) -> Iterator[RuleOffer]:
-    """Yield the steps for the first fault or what is more urgent, and for the faults without a cause beside it."""
+    """Yield the step for the most urgent fault, and the steps for other severe faults that have no known cause."""
     diagnosis, is_over = report.diagnosis or Diagnosis(), is_restored(store, report)
     root = diagnosis.root or report.root
     first = root if FENCE_DEVICE in settled else choose_most_urgent(report.headline.finding, root)
@@ -146,7 +160,8 @@ def _offer_main_steps(
         is_search = not step.goals and (only_asks or only_runs(step, list_reading_commands()))
         action = Action(step, (first.node, *first.nodes), not (has_cause and is_over), fault=first)
         yield RuleOffer(action, is_first=not (is_search and checks))
-    for fault in {fault.code: fault for fault in reversed(report.main_facts) if fault.code != first.code}.values():
+    first_by_code = {fault.code: fault for fault in reversed(report.main_facts) if fault.code != first.code}
+    for fault in first_by_code.values():
         if fault.severity in GRAVE and not (fault.caused_by or is_symptom(fault)):
             yield from _offer_first_step(fault, CAUSE, restores=not is_over)
     for claim in report.cause if CAUSE in settled else ():
@@ -157,9 +172,10 @@ def _offer_main_steps(
 def _choose_rule_step(
     store: Store, report: IncidentReport, fault: Finding, checks: Sequence[Action]
 ) -> AdviceStep | None:
+    """Return the rule's step for a fault, unless it is outdated or adds nothing to the diagnosis's `checks`."""
     subject = describe_subject(store, fault) if report.diagnosis else None
-    is_told = report.grade == "cause" and quotes_program(fault)
-    step = advise_without_cause(store, fault, subject, is_over=is_restored(store, report), is_told=is_told)
+    is_quoted = report.grade == "cause" and quotes_program(fault)
+    step = advise_without_cause(store, fault, subject, is_over=is_restored(store, report), is_told=is_quoted)
     step = step if list_safe_steps(fault.steps) else find_first_safe_step(report.root.steps)
     step = advise_after_start(store, report, fault) or step
     if step and is_restored(store, report) and not is_excerpt(store) and only_runs(step, PRESENT_STATE):
@@ -199,31 +215,53 @@ def _offer_search_for_loss(store: Store, report: IncidentReport, fault: Finding)
 
 def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:
     """Yield the steps for what made the incident worse, or keeps a vote or a node out."""
-    graph, told = causes.load_graph(), (report.root, report.headline.finding)
     for fault in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
-        repair, blocks = find_lesson(fault, "repair"), get_impact(fault.code).blocks_recovery
-        if repair and not (blocks and _comes_of_setting(report, fault)):
-            step = prefix_step(repair, find_first_safe_step(fault.steps) or AdviceStep(""))
-            is_first = fault.variant in graph.stuck and not _has_reason(report)
-            is_due = blocks or is_first or bool(fault.resources)  # else it is for the next time
-            restores, stage = is_due and not is_restored(store, report), Stage.REPAIR if is_due else Stage.FOLLOW_UP
-            yield RuleOffer(Action(step, (), restores, fault=fault, stage=stage), FENCE_DEVICE * blocks, is_first)
-    if report.diagnosis and is_excerpt(store):  # somebody chose the lines of the other node too
-        grave = (fault for fault in report.findings if fault.severity in GRAVE and fault.at and not fault.caused_by)
-        separate = (own for own in grave if all(own.code != other.code and own.node != other.node for other in told))
-        yield from islice((offer for own in separate for offer in _offer_first_step(own, restores=False)), 1)
-    lacking = (fault for fault in report.findings if fault.variant in LACKS_VOTE and fault.severity == "error")
-    yield from (offer for fault in islice(lacking, 1) for offer in _offer_first_step(fault, DEVICE_VOTES))
-    out = {claim.name for claim in report.state if not claim.is_well}
-    refusals = (fault for fault in report.findings if fault.code in graph.refused_starts and fault.node in out)
-    blockers = {name: fault.node or "" for fault in refusals for name in fault.caused_by}
-    for fault in (fault for fault in report.findings if fault.id in blockers):
-        yield from (own for own in _offer_first_step(fault, blockers[fault.id]) if has_goal(own.action.step, *STARTS))
+        yield from _offer_lesson(store, report, fault)
+    if report.diagnosis and is_excerpt(store):  # whoever made the excerpt also chose the lines of the other node
+        yield from islice(_offer_for_separate_faults(report), 1)
+    for fault in report.findings:
+        if fault.variant in LACKS_VOTE and fault.severity == "error":
+            yield from _offer_first_step(fault, DEVICE_VOTES)
+            break
+    yield from _offer_for_refused_starts(report)
+
+
+def _offer_lesson(store: Store, report: IncidentReport, fault: Finding) -> Iterator[RuleOffer]:
+    """Yield the `repair` that the rule's table has for a fault, as a follow-up unless the recovery needs it."""
+    repair, blocks = find_lesson(fault, "repair"), get_impact(fault.code).blocks_recovery
+    if not repair or (blocks and _comes_of_setting(report, fault)):
+        return
+    step = prefix_step(repair, find_first_safe_step(fault.steps) or AdviceStep(""))
+    is_first = fault.variant in load_graph().stuck and not _has_reason(report)
+    is_due = blocks or is_first or bool(fault.resources)
+    restores = is_due and not is_restored(store, report)
+    action = Action(step, (), restores, fault=fault, stage=Stage.REPAIR if is_due else Stage.FOLLOW_UP)
+    yield RuleOffer(action, FENCE_DEVICE if blocks else "", is_first)
+
+
+def _offer_for_separate_faults(report: IncidentReport) -> Iterator[RuleOffer]:
+    """Yield the steps for severe faults that have another rule and another node than the main findings."""
+    main = (report.root, report.headline.finding)
+    for fault in report.findings:
+        is_separate = all(fault.code != other.code and fault.node != other.node for other in main)
+        if is_separate and fault.severity in GRAVE and fault.at and not fault.caused_by:
+            yield from _offer_first_step(fault, restores=False)
+
+
+def _offer_for_refused_starts(report: IncidentReport) -> Iterator[RuleOffer]:
+    """Yield the steps that remove the reason why a node refused to start, and that then start the node."""
+    down = {claim.name for claim in report.state if not claim.is_well}
+    refusals = (fault for fault in report.findings if fault.code in load_graph().refused_starts and fault.node in down)
+    node_by_cause = {cause: fault.node or "" for fault in refusals for cause in fault.caused_by}
+    for fault in report.findings:
+        if fault.id in node_by_cause:
+            offers = _offer_first_step(fault, node_by_cause[fault.id])
+            yield from (offer for offer in offers if has_goal(offer.action.step, *STARTS))
 
 
 def _repeats(finding: Finding, step: AdviceStep, earlier: Sequence[Action]) -> bool:
     """Return whether the step of a rule only asks in general for what more specific ones have asked."""
-    programs = {line.split()[0] for one in earlier for line in one.step.command_lines} - {"journalctl", "grep"}
+    programs = {line.split()[0] for action in earlier for line in action.step.command_lines} - {"journalctl", "grep"}
     reading = list_reading_commands()
     is_same = only_runs(step, reading) and any(line.split()[0] in programs for line in step.command_lines)
     return is_same or finding.variant == KNOWN_LINE or only_runs(step, PARAMETERS)
@@ -240,13 +278,15 @@ def _has_reason(report: IncidentReport) -> bool:
 
 
 def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection[AdviceStep]) -> Iterator[Action]:
-    """Yield, for each first fault that a start mends, the next step of its rule if that makes it so at boot."""
-    away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
-    by_hand = {one.node for one in away if not has_booted(store, one.node, one.since)}
-    tried = {one.node for one in report.findings if one.code in causes.load_graph().refused_starts}
-    tried |= {claim.node for claim in report.cause if claim.grounds or is_divergence(claim)}  # more exact steps
-    first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
-    for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
+    """Yield the step that enables the cluster at boot, where a rule advises a plain start and then that step."""
+    absences = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
+    # The step would not have helped a node that has not booted, or whose start failed or has a more exact step.
+    excluded: set[str | None] = {away.node for away in absences if not has_booted(store, away.node, away.since)}
+    excluded |= {finding.node for finding in report.findings if finding.code in load_graph().refused_starts}
+    excluded |= {claim.node for claim in report.cause if claim.grounds or is_divergence(claim)}
+    for finding in report.findings:
+        if finding.caused_by or finding.severity == "info" or finding.node in excluded:
+            continue
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
         if setting and setting not in chosen and is_plain_start(start) and only_runs(setting, AT_BOOT):
             yield Action(setting, restores=False, stage=Stage.FOLLOW_UP)
@@ -280,9 +320,9 @@ def is_inquiry(step: AdviceStep, fault: Finding | None, *, is_over: bool) -> boo
 def advise_without_cause(
     store: Store, finding: Finding, subject: Subject | None, *, is_over: bool, is_told: bool
 ) -> AdviceStep | None:
-    """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not, or none.
+    """Return the first safe step of a finding's advice, or a replacement if the bundle already answers that step.
 
-    Where the reason `is_told` in the words of what failed, the step is to correct that.
+    `is_told` means that the failed program's own error states the reason. The step is then to correct that error.
     """
     steps = _list_due_steps(store, finding, subject, is_over=is_over)
     if not steps:
@@ -301,7 +341,7 @@ def _list_due_steps(store: Store, finding: Finding, subject: Subject | None, *, 
     """Return the safe steps of a finding that are not done or outdated, or else all of its safe steps."""
     steps = list_safe_steps(finding.steps)
     is_started = any(map(is_plain_start, steps)) and has_pacemaker_started(store, finding.node, finding.at)
-    done = [*PRESENT_STATE * is_over, *(_list_pasted(store) if subject else ())]
+    done = [*(PRESENT_STATE if is_over else ()), *(_list_pasted(store) if subject else ())]
     return [step for step in steps if not (only_runs(step, done) or (is_started and is_plain_start(step)))] or steps
 
 
@@ -365,7 +405,7 @@ def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
         boots = store.events("system.booted", "kernel.booted", node=node)
         if any(boot.ts is not None and boot.ts > subject.began for boot in boots):
             yield from BOOTS
-    if any(one.kind == "power" and one.node == node for one in read_machine_history(store)):
+    if any(event.kind == "power" and event.node == node for event in read_machine_history(store)):
         yield from BMC_LOG
     if any(row.target == node and row.outcome != "no result" for row in store.table("fencing")):
         yield from FENCING

@@ -1,4 +1,19 @@
-"""Add the steps that make a cluster whole once the cause is removed."""
+"""Add the recovery steps that remain after the repair of the cause, such as starting a node or ending its standby mode.
+
+`complete_actions` returns the steps in this order:
+
+1. Look at a shutdown that still hangs.
+2. Stop the second copy of a service that runs on several nodes.
+3. Let a service return to its last node, if only standby mode or a ban prevents that (`list_ways_back`).
+4. Repair the cause, with the steps that `choice.py` has chosen.
+5. Stop the copies of a service that run outside the cluster (`list_stray_copies`).
+6. Start the nodes that are down, and clean up after a fault of the cluster software.
+7. Remove the settings and recorded failures that keep a service from a node (`list_barriers`).
+8. Check the data of each resource that was active on several nodes (`list_doubled_data`).
+
+`rules/advice/plan.py` then moves the urgent steps to the front. A step is urgent if it has `restores`, which means that
+a service or the redundancy does not return without it. A step with `is_stopgap` helps but repairs nothing.
+"""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
@@ -45,44 +60,45 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-MAX_HARMS = 4  # of each sort
+MAX_HARMS = 4  # the most steps for each kind of remaining problem
 ENTRY = "start-stopped-cluster"
-WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
+WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}  # these versions do not adopt daemons that are already running
 
 
 def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
-    """Return the actions with those that they leave to do: stop strays, start nodes and lift barriers.
-
-    What brings a service back without a repair comes first, unless a stray copy of it runs.
-    That is stopped before any cleanup, whose probe would find it and restart the service.
-    """
-    strays = _undo_harms(store, report, list_stray_copies(store, report), chosen)
-    ways_back = [] if strays else _undo_harms(store, report, list_ways_back(store, report), chosen[:1])
-    barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
-    if any(one.restores and has_goal(one.step, FAILURE_CLEARED) for one in chosen):
-        strays = [one._replace(restores=True) for one in strays]
-    chosen = _drop_same_commands(chosen, ways_back)
-    copies = _undo_harms(store, report, list_second_copies(store, report), chosen)
-    copies += _undo_harms(store, report, list_blocked_copies(store, report), chosen)
-    copies += _undo_harms(store, report, list_unfenced_copies(store, report), chosen)
-    actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
-    started = list_started(actions)
-    if not any(one.step.has_guide and one.restores for one in actions):
-        actions += _advise_starts(store, report, started)
-    actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
-    if _must_repair_first(report, barriers):
-        actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
-    checks = _undo_harms(store, report, list_doubled_data(store, report), chosen)
-    waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
-    return [*_drop_call_for_repair(store, report, [*waiting, *actions, *barriers]), *checks]
+    """Return the `chosen` repairs together with the recovery steps, in the order that is listed above."""
+    stray_stops = _undo_harms(store, report, list_stray_copies(store, report), chosen)
+    # The cluster must not start a service of which a copy still runs outside its control.
+    returns = [] if stray_stops else _undo_harms(store, report, list_ways_back(store, report), chosen[:1])
+    unblocking = _undo_harms(store, report, list_barriers(store, report), [*returns, *chosen])
+    if any(action.restores and has_goal(action.step, FAILURE_CLEARED) for action in chosen):
+        # The stop has to precede the cleanup, whose probe would find the copy and restart the service.
+        stray_stops = [action._replace(restores=True) for action in stray_stops]
+    chosen = _drop_same_commands(chosen, returns)
+    copy_stops = _undo_harms(store, report, list_second_copies(store, report), chosen)
+    copy_stops += _undo_harms(store, report, list_blocked_copies(store, report), chosen)
+    copy_stops += _undo_harms(store, report, list_unfenced_copies(store, report), chosen)
+    actions = [*copy_stops, *(action._replace(is_stopgap=True) for action in returns), *chosen, *stray_stops]
+    if not any(action.step.has_guide and action.restores for action in actions):  # a guide says when to start nodes
+        actions += _advise_starts(store, report, list_started(actions))
+    if report.diagnosis:
+        actions += advise_on_stack(store, report, [*actions, *unblocking])
+    if _must_repair_first(report, unblocking) and actions and actions[0].step.effect != "reads":
+        actions[0] = actions[0]._replace(restores=True)  # as an urgent step, it stays ahead of the unblocking
+    data_checks = _undo_harms(store, report, list_doubled_data(store, report), chosen)
+    hung_shutdown = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
+    return [*_drop_call_for_repair(store, report, [*hung_shutdown, *actions, *unblocking]), *data_checks]
 
 
 def _drop_call_for_repair(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:
     """Return the actions so that a cleanup does not ask for a repair if the known cause has left nothing to repair."""
-    has_repair = any(one.step.text and one.stage == Stage.REPAIR for one in actions)
+    has_repair = any(action.step.text and action.stage == Stage.REPAIR for action in actions)
     if has_repair or not any(map(is_root_cause, report.cause)) or not is_restored(store, report):
         return actions
-    return [one._replace(step=one.step._replace(goals=tuple(map(_mark_repaired, one.step.goals)))) for one in actions]
+    return [
+        action._replace(step=action.step._replace(goals=tuple(map(_mark_repaired, action.step.goals))))
+        for action in actions
+    ]
 
 
 def _mark_repaired(goal: Goal) -> Goal:
@@ -93,38 +109,45 @@ def _mark_repaired(goal: Goal) -> Goal:
 
 def _drop_same_commands(chosen: Sequence[Action], others: Sequence[Action]) -> list[Action]:
     """Return the chosen actions, except those that have the same commands as one of the other actions."""
-    given = [one.step.command_lines for one in others if one.step.commands]
-    return [one for one in chosen if one.step.command_lines not in given]
+    given = [action.step.command_lines for action in others if action.step.commands]
+    return [action for action in chosen if action.step.command_lines not in given]
 
 
-def _must_repair_first(report: IncidentReport, barriers: Sequence[Action]) -> bool:
-    """Return whether the repair has to precede a step that restores service by lifting a barrier."""
+def _must_repair_first(report: IncidentReport, unblocking: Sequence[Action]) -> bool:
+    """Return whether the repair has to precede an urgent step that lets a service run on a node again."""
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
-    return any(one.restores and (can_wait or has_goal(one.step, FAILURE_CLEARED)) for one in barriers)
+    return any(action.restores and (can_wait or has_goal(action.step, FAILURE_CLEARED)) for action in unblocking)
 
 
 def _advise_starts(store: Store, report: IncidentReport, started: Collection[str]) -> Iterator[Action]:
-    """Yield the return of each node that is out, unless that was intended and no service misses it."""
-    for node in (own for own in report.state if isinstance(own, NodeEndState) and own.name not in started):
+    """Yield the start of each node that is down.  A node that was stopped on purpose counts if a service left it."""
+    for node in report.state:
+        if not isinstance(node, NodeEndState) or node.name in started:
+            continue
         is_missed = has_left_service(node.state, report.incident) and not is_excerpt(store)
         is_returning = node.is_premature or (node.may_be_joining and is_executor_started(store, node.name))
-        if is_missed if node.is_well else not is_returning:
-            is_meant = node.is_well or (node.state.state == "no pacemaker" and not node.has_failed)
-            template = get_step("left-stop") if is_meant else f"@goal {NODE_RUNS}"
-            if step := render_step(store, Finding(node.name, ""), template, {}):
-                yield Action(step, (node.name,), restores=not node.is_well, is_completion=True)
+        needs_start = is_missed if node.is_well else not is_returning
+        if not needs_start:
+            continue
+        is_intended = node.is_well or (node.state.state == "no pacemaker" and not node.has_failed)
+        template = get_step("left-stop") if is_intended else f"@goal {NODE_RUNS}"
+        if step := render_step(store, Finding(node.name, ""), template, {}):
+            yield Action(step, (node.name,), restores=not node.is_well, is_completion=True)
 
 
 def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], chosen: Sequence[Action]) -> list[Action]:
-    """Return a step for each harm whose commands are not among those of the chosen actions."""
-    given = {line for one in chosen for line in one.step.command_lines}
+    """Return a step for each remaining problem, unless the `chosen` actions already have its goals or its commands."""
+    given = {line for action in chosen for line in action.step.command_lines}
     actions = []
     for harm in islice(harms, MAX_HARMS):
         templates = (harm.step, *(f"Or:\n{reference}" for reference in harm.equivalents))
-        step, *others = (render_step(store, report.root, text, harm.values) for text in templates)
-        if step and step.goals and all(any(goal in one.step.goals for one in chosen) for goal in step.goals):
+        step, *equivalents = (render_step(store, report.root, text, harm.values) for text in templates)
+        if not step:
             continue
-        if step and not any(one and one.commands and given.issuperset(one.command_lines) for one in (step, *others)):
+        if step.goals and all(any(goal in action.step.goals for action in chosen) for goal in step.goals):
+            continue
+        is_given = any(form and form.commands and given.issuperset(form.command_lines) for form in (step, *equivalents))
+        if not is_given:
             actions.append(Action(step, restores=not is_restored(store, report), is_completion=True))
             given.update(step.command_lines)
     return actions
@@ -150,22 +173,21 @@ def add_cluster_start(
     step = render_step(store, Finding(min(map_last_states(store)), ""), get_step(ENTRY), {})
     if step is None:
         return None
-    earlier = (own._replace(restores=(own.restores and not is_over) or _needs_downtime(own)) for own in actions)
+    earlier = (
+        action._replace(restores=(action.restores and not is_over) or _needs_downtime(action)) for action in actions
+    )
     return [*earlier, Action(step, origin=(ENTRY,))]
 
 
 def keep_next_step(plan: Plan, without_start: Plan) -> Plan:
     """Return a plan in which the steps of the start count as stopgaps, because they repair nothing."""
     known = {action.step.text for action in without_start.actions}
-    of_start = (Stage.RUNBOOK, Stage.GOAL)
-    return Plan(
-        [
-            action._replace(is_stopgap=True)
-            if action.step.text not in known and (action.stage in of_start or action.origin == (ENTRY,))
-            else action
-            for action in plan.actions
-        ]
-    )
+    actions = []
+    for action in plan.actions:
+        may_belong_to_start = action.stage in (Stage.RUNBOOK, Stage.GOAL) or action.origin == (ENTRY,)
+        was_added = may_belong_to_start and action.step.text not in known
+        actions.append(action._replace(is_stopgap=True) if was_added else action)
+    return Plan(actions)
 
 
 def _needs_downtime(action: Action) -> bool:
@@ -174,11 +196,15 @@ def _needs_downtime(action: Action) -> bool:
 
 
 # ---------------------------------------------------------------------- faults of the stack
-# The steps that a fault of the stack needs beside its repair.
+# The steps that a fault of the cluster software needs in addition to its repair.
 
 
 def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterator[Action]:
-    """Yield the end of orphans, the cleanup of a failed stop, and the way out of forking inside Corosync."""
+    """Yield the steps that clean up after a fault of the cluster software.
+
+    They end orphaned daemons, enable CIB writes, deal with a failed stop, and replace version 0 of the plugin, with
+    which Corosync itself forks the Pacemaker daemons.
+    """
     graph = load_graph()
     if list_started(chosen):
         orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
@@ -205,7 +231,7 @@ def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> 
 
 
 def _is_of_child(finding: Finding) -> bool:
-    """Return whether a failure is that of a fork or its result; that Corosync just died says nothing of these."""
+    """Return whether a finding is about a forked daemon.  A crash of Corosync alone does not implicate its children."""
     return finding.code in load_graph().daemon_ends or get_role(finding.daemon) != "messaging"
 
 
@@ -253,7 +279,7 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
 
 
 def advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
-    """Yield the look at a shutdown that a wrong setting has left hanging; the repair may be for other nodes only."""
+    """Yield the check of a shutdown that a wrong setting left hanging, as the repair may be for other nodes only."""
     hung = (f for f in report.findings if f.code in load_graph().hung_shutdowns and is_setting(report.root))
     for action in _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown"):
         yield action._replace(is_preamble=True)

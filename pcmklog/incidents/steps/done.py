@@ -16,15 +16,15 @@ from pcmklog.store import Store
 
 
 def find_step_done(
-    step: AdviceStep, own: Sequence[str], everyone: Sequence[str], since: float, history: ChangeHistory
+    step: AdviceStep, step_nodes: Sequence[str], everyone: Sequence[str], since: float, history: ChangeHistory
 ) -> list[Change]:
-    """Return the changes that did each changing command of a step on each of its nodes; else none.
+    """Return the logged changes that carried out a whole step, or nothing if any of its commands is missing on a node.
 
-    A command that names no node is for the `own` nodes of the step.
+    A command is for `everyone`, for the nodes that it names, or else for the `step_nodes`.
     """
     commands: list[tuple[str, str]] = []
     for line, on, named in step.changes:
-        nodes = everyone if on == "each" else re.split(", | and ", named) if named else own
+        nodes = everyone if on == "each" else re.split(", | and ", named) if named else step_nodes
         if on not in ("each", "node", "any") or not nodes:
             return []
         commands += ((line, node) for node in (nodes[:1] if on == "any" else nodes))
@@ -32,7 +32,7 @@ def find_step_done(
 
 
 def map_vain_cleanups(store: Store, findings: Sequence[Finding]) -> dict[str, float]:
-    """Return the time of each resource's last cleanup after which it failed to start or promote on the same node."""
+    """Return the time of each resource's last cleanup that did not help, as the start or promotion failed again."""
     failures: dict[tuple[str, str], list[float]] = {}
     for finding in findings:
         if finding.operation in BLOCKING and finding.resources and finding.node and finding.at:

@@ -29,7 +29,7 @@ from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.sampling import ANY_TIME
 from pcmklog.parsers.transform import Stage
 
-# Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
+# Collectors repeat lines of all nodes in these; the original lines are in the logs of the same bundle.
 # A redacted copy lists the files that it left out.
 EXTRACTS = compile_lazily(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
 # sos and supportconfig save the status of all units, each with a few lines that the journal also has.
@@ -38,10 +38,10 @@ LOG_NAME = compile_lazily(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
 
-TELLING_NAME = compile_lazily(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
-"""In the lower-case name of each file that the classifier knows by its name alone."""
-TELLING_PATH = compile_lazily(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]configure|ha\.txt")
-"""In the path of each other file that it knows without its content."""
+KNOWN_NAME_PART = compile_lazily(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
+"""Each file that the classifier recognises by its name has one of these in its lower-case name."""
+KNOWN_PATH_PART = compile_lazily(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]configure|ha\.txt")
+"""Each file that the classifier recognises by its path has one of these in that path."""
 DOCUMENT_MARK = compile_lazily(rb"<cib|<configuration>|=> \{|Current DC: |: \[ |Quorate: |\0")
 DOCUMENT_START = compile_lazily(rb"\s*(?:[<{]|\[(?![\w .-]+\]\n))")
 """A text without times and words of a cluster has nothing to extract, unless one of these two is found."""
@@ -49,7 +49,7 @@ CLOCK = compile_lazily(rb":\d\d:\d\d|\.\d{6}\]")
 EPOCH = compile_lazily(rb"(?<![\dx])[1-9]\d{8,9}(?:\.\d{1,6})? \S+ [^\s:]+:")
 """The header of each built-in format with a time has one of these two."""
 ADDRESS = compile_lazily(rb"\b(?:[\da-f]{2}(?::[\da-f]{2}){5,}|[\da-f]{4}:[\da-f]{2}:[\da-f]{2}\.[0-7])\b")
-"""That of a network card or a PCI device, which resembles a time of the day."""
+"""The address of a network card or a PCI device, such as `0000:00:03.0`, which resembles a time of day."""
 PRINTABLE = b"\t\n" + bytes(range(32, 127))
 MAX_KEPT_BYTES = 8 << 20  # of the contents that are remembered, with ENTRY_BYTES for each
 ENTRY_BYTES = 512
@@ -87,7 +87,10 @@ ROLES = {
 
 
 def classify_source(source: Source) -> SourceKind:
-    """Return the kind of a file: the first one whose test it passes."""
+    """Return the kind of a file, which is that of the first test that it passes.
+
+    See `Source` for the meaning of `by_hand` and `alone`.
+    """
     if source.is_software:
         return SourceKind.SOFTWARE if source.is_text else SourceKind.BINARY
     if source.is_archived_cib:
@@ -138,10 +141,11 @@ def _is_only_config(source: Source) -> bool:
     return not (source.by_hand and (source.begins_with_status or source.has_cluster_line or _begins_as_our_log(source)))
 
 
-# Tell quickly that a short file of a collector is mere text, as tens of thousands in a sosreport are.
+# A fast path for the tens of thousands of short files in a sosreport that are plain text.
 #
-# In a folder of bulk files that is any text without a time of day.  Elsewhere, whatever may be more is left to
-# `classify_source`.  Most files hold a number or a word that many others hold too, so each content is scanned once.
+# In a directory such as `sys/devices` (see `BULK_PATH`), any text without a time of day is plain.  Elsewhere, a file
+# that might be anything else is left to `classify_source`.  Most files hold a number or a word that many others hold
+# too, so each content is scanned only once.
 
 
 class ScannedText(NamedTuple):
@@ -166,7 +170,7 @@ class PlainTexts:
         """Return whether a whole file surely has no log lines, configuration or status, and no name with a meaning."""
         if BULK_PATH.search(path) and (content in self._known or _is_untimed_text(content)):
             return True
-        is_plain = not _has_telling_path(path) and self._judge(content)
+        is_plain = not _has_known_path(path) and self._judge(content)
         return is_plain and not config.find_parser(path, content)
 
     def _judge(self, content: bytes) -> bool:
@@ -193,14 +197,14 @@ def _is_untimed_text(content: bytes) -> bool:
     return not (content.translate(None, PRINTABLE) or CLOCK.search(content))
 
 
-def _has_telling_path(path: str) -> bool:
-    is_known = _is_telling_name(path.rpartition("/")[2]) or TELLING_PATH.search(path) is not None
+def _has_known_path(path: str) -> bool:
+    is_known = _is_known_name(path.rpartition("/")[2]) or KNOWN_PATH_PART.search(path) is not None
     return is_known or is_source_code(path)
 
 
 @lru_cache(1024)
-def _is_telling_name(name: str) -> bool:
-    if not TELLING_NAME.search(name.lower()):
+def _is_known_name(name: str) -> bool:
+    if not KNOWN_NAME_PART.search(name.lower()):
         return False
     is_listed = any(pattern.search(name) for pattern in (LOG_NAME, EXTRACTS, LISTING_NAME, CIB_HISTORY))
     return is_listed or name.endswith("cib.xml") or bool(describe_file_type(name, b""))

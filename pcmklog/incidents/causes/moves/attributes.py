@@ -1,4 +1,8 @@
-"""Explain why a node lacked the attribute that a rule tests, or had a value that barred it."""
+"""Explain why a location rule kept a service from a node, by the node attribute that the rule tests.
+
+Either an agent measured a bad value, as when `pingd` falls to 0 because the gateway does not answer, or the node lacks
+the attribute altogether. An explanation is a `Link`, which has claims, further questions and remedies.
+"""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -17,6 +21,7 @@ from pcmklog.incidents.causes.judging.harms import (
 )
 from pcmklog.incidents.causes.questions import Case, Link, Question, WhoSet, WhyFound, WhyValue
 from pcmklog.incidents.causes.suspects.changes import explain_harm
+from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.claims.observed import NoPlace, Observed, ProgramLogged, observe
@@ -45,7 +50,7 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
 
 MAX_TARGETS = 4
-MIN_LIKENESS = 0.75  # of a misspelt name
+MIN_LIKENESS = 0.75  # the similarity, from 0 to 1, at which a name counts as a misspelling of another
 
 
 def explain_eviction(case: Case, question: WhyFound) -> Link | None:
@@ -61,17 +66,17 @@ def explain_eviction(case: Case, question: WhyFound) -> Link | None:
 
 
 def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
-    """Return the targets of the ping resource whose attribute is 0 on the nodes that these reasons bar.
+    """Return the ping targets that did not answer, if the ping attribute is 0 on the nodes that the `reasons` exclude.
 
-    Without one, the value of another agent may have a meaning.
+    If no ping resource explains the reasons, return what the measurement of another agent means.
     """
     for resource in (one for one in cib.list_providing("connectivity") if one.provided):
         name, targets = name_measurement(resource), resource.provided.split()
         barred = {one.node for one in reasons if name in one.attributes and one.node in cib.nodes}
         silent = [node for node in cib.nodes if node in barred and cib.nodes[node].attributes.text(name) == "0"]
         if silent and targets:
-            if at is not None and (own := explain_complaint(case.store, resource, silent, at)):
-                return own
+            if at is not None and (complaint := explain_complaint(case.store, resource, silent, at)):
+                return complaint
             claim = conclude(
                 "TargetsSilent",
                 cite("inferred", Line(source, resource.line or 1)),
@@ -107,12 +112,13 @@ def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float
     """Return the changes of the network that came within one monitor before the attribute fell to 0 on these nodes."""
     name = name_measurement(ping)
     monitors = (one for one in ping.operations if one.name == "monitor")
-    rounds = (
+    detection_times = (
         one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_OPERATION_TIMEOUT_S) for one in monitors
     )
-    delay_s = max(rounds, default=DEFAULT_OPERATION_TIMEOUT_S)
+    delay_s = max(detection_times, default=DEFAULT_OPERATION_TIMEOUT_S)
     changes = (one for one in read_history(case.store, re.escape(name)).changes if get_time(one) <= until + ROUNDING_S)
-    drops = [*{one.node: one.ts for one in changes if one.node in nodes and one.ts and has_fallen(one)}.values()]
+    last_drops = {row.node: row.ts for row in changes if row.node in nodes and row.ts and has_fallen(row)}
+    drops = [*last_drops.values()]
     if not drops:
         return None
     traffic = Need("traffic", "icmp", ping.parameters.text("host_list"))
@@ -121,24 +127,24 @@ def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float
 
 
 # ---------------------------------------------------------------------- other measurements
-# Which resource measures the attribute that bars a node, and what does its value mean?  Its agent's file tells.
+# Find the resource that measures an attribute, and look up the meaning of the value in the service file of its agent.
 
 
 def explain_measurement(cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
-    """Return what the first attribute of these reasons means that has a meaning, on all nodes with that value."""
+    """Return the meaning of the first tested attribute whose value can be explained, for all nodes with that value."""
     tested: dict[tuple[str, str], list[str]] = {}
     for reason in reasons:
         for name in reason.attributes if reason.node in cib.nodes else ():
             node = cib.nodes[reason.node or ""]
             tested.setdefault((name, node.attributes.text(name)), []).append(node.name)
-    primitives = [one for one in cib.resources.values() if one.software.name]
+    primitives = [primitive for primitive in cib.resources.values() if primitive.software.name]
     for (name, value), nodes in tested.items():
-        is_orphan = not value and all(name_measurement(one) != name for one in primitives)
+        is_never_measured = not value and all(name_measurement(primitive) != name for primitive in primitives)
         for resource in primitives:
             support = cite("inferred", Line(source, resource.line or 1))
             links = (
                 _blame_name(resource, name, support, at)
-                if is_orphan
+                if is_never_measured
                 else _read_value(resource, name, value, listing(nodes), support, at)
             )
             if link := next(links, None):
@@ -149,14 +155,16 @@ def explain_measurement(cib: Cib, source: int, reasons: Sequence[Reason], at: fl
 def _read_value(
     resource: Resource, name: str, value: str, node: str, support: Support, at: float | None
 ) -> Iterator[Link]:
-    """An attribute counts as the line `NAME=VALUE` of the agent that sets it, under its usual name."""
+    """Yield the meaning of a value.  The service file lists it as the line `NAME=VALUE`, under the default name."""
     software, usual = resource.software, name_measurement(resource, is_usual=True)
     if software.measures and name != name_measurement(resource):
         return
     meaning = read_meaning(software, f"{usual or name}={value}", is_of_agent=False)
     parameter, declared = meaning.entry.get("parameter", "") if meaning else "", find_declaration(resource.agent)
-    if not (meaning and meaning.is_own) or (parameter and declared and parameter not in declared.parameters):
-        return  # one file may have several agents
+    if not (meaning and meaning.is_own):
+        return
+    if parameter and declared and parameter not in declared.parameters:
+        return  # the entry is for another of the agents that share the service file
     yield _link_meaning(resource, meaning, node, support, at)
 
 
@@ -166,9 +174,8 @@ def explain_complaint(store: Store, resource: Resource, nodes: Sequence[str], at
     for node in nodes:
         lines = list_agent_complaints(store, resource.id, node, at - DAMPENING_S, at + ROUNDING_S)
         meanings = ((line, read_meaning(resource.software, line.message)) for line in lines)
-        if (
-            found := next(((line, one) for line, one in meanings if one and one.is_own and one.is_deciding), None)
-        ) is None:
+        decisive = ((line, meant) for line, meant in meanings if meant and meant.is_own and meant.is_deciding)
+        if (found := next(decisive, None)) is None:
             return None
         said.append(found)
     line, meaning = said[0]
@@ -181,8 +188,8 @@ def explain_complaint(store: Store, resource: Resource, nodes: Sequence[str], at
 def _link_meaning(resource: Resource, meaning: LineMeaning, node: str, support: Support, at: float | None) -> Link:
     parameter = meaning.entry.get("parameter", "")
     values = {"resource": resource.id, "node": node, "name": parameter, **meaning.values}
-    told = ("cause", fill_cause(meaning, values)), ("detail", describe_value(resource, parameter))
-    claim = Concluded(role="cause", kind=f"agent-{meaning.means}", values=told, **support)
+    texts = ("cause", fill_cause(meaning, values)), ("detail", describe_value(resource, parameter))
+    claim = Concluded(role="cause", kind=f"agent-{meaning.means}", values=texts, **support)
     step = write_step(meaning, resource.software, values)
     remedy = Remedy(resource.id, step, values, meaning.entry.get("prevent", ""))
     ids = resource.parameters.ids(*resource.parameters) if parameter else ()  # any of them may spoil the measurement
@@ -190,7 +197,7 @@ def _link_meaning(resource: Resource, meaning: LineMeaning, node: str, support: 
 
 
 def _blame_name(resource: Resource, tested: str, support: Support, at: float | None) -> Iterator[Link]:
-    """A rule tests an attribute in the form that this agent gives to its own, but the resource sets another."""
+    """Yield the mismatch if the tested name has this agent's prefix, but the resource sets another attribute."""
     measures = resource.software.measures
     prefix, _, rest = measures.get("default", "").partition("{")
     if prefix and tested.startswith(prefix):
@@ -203,7 +210,7 @@ def _blame_name(resource: Resource, tested: str, support: Support, at: float | N
 
 
 # ---------------------------------------------------------------------- missing attributes
-# Why does a node lack the attribute that a rule tests?  A restart wiped it, it is misspelt, or only peers have it.
+# A node lacks an attribute because a restart erased it, because its name is misspelt, or because only peers have it.
 
 
 def cite_assignment(change: Assignment, role: Role, basis: Basis = "inferred") -> Observed:
@@ -232,11 +239,24 @@ def find_wiped_value(store: Store, cib: Cib, reason: Reason, at: float | None) -
 
 def map_later_losses(store: Store, blockage: Blockage, reasons: Sequence[Reason]) -> dict[Reason, str]:
     """Return the later bans by the rules of these reasons, each with the value that a restart of its node wiped."""
-    alike = [later for later in blockage.later if later.attributes and any(later.ids == own.ids for own in reasons)]
+    alike = [
+        later for later in blockage.later if later.attributes and any(later.ids == reason.ids for reason in reasons)
+    ]
     newest = find_input(store) if alike else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:
         return {}
     return {later: wiped[0].value for later in alike if (wiped := find_wiped_value(store, cib, later, inf))}
+
+
+def _cite_setting_command(store: Store, cib: Cib, change: Assignment, name: str, node: str) -> list[AnyClaim]:
+    """Return the claim on the first typed command that set an attribute of a node, if there is such a command."""
+    at = get_time(change)
+    for command in read_typed_commands(store, at - COMMAND_EFFECT_S, at + ROUNDING_S, None):
+        words = {*WORD.findall(command.subject)}
+        targets = words & {*cib.nodes} or {command.node}  # a command that names no node is for the local node
+        if name in words and node in targets:
+            return [cite_activity(command, "cause", "inferred")]
+    return []
 
 
 def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
@@ -251,18 +271,18 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
                 claim = conclude(
                     "AttributeLostInTurn", support, "cause", name=name, how="wiped", value=row.value, peers=peers
                 )
-            typed = read_typed_commands(store, get_time(row) - COMMAND_EFFECT_S, get_time(row) + ROUNDING_S, None)
-            words = ((one, {*WORD.findall(one.subject)}) for one in typed)
-            own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]
-            commands = (cite_activity(one, "cause", "inferred") for one in own[:1])
+            commands = _cite_setting_command(store, cib, row, name, node.name)
             return Link((claim, *commands), remedies=(make_remedy("keep-attributes", name),))
-        holders = [one for one in cib.nodes.values() if name in one.attributes]
-        known = {other for one in holders for other in one.attributes}
+        holders = [peer for peer in cib.nodes.values() if name in peer.attributes]
+        # A name that exists together with the correct one on a peer is no misspelling, and `#` marks built-in names.
+        known = {other for peer in holders for other in peer.attributes}
         others = {other.lower(): other for other in node.attributes if other not in known and other[:1] != "#"}
         if alike := get_close_matches(name.lower(), others, 1, MIN_LIKENESS):
             found, other = node.attributes[others[alike[0]]], others[alike[0]]
+            how = "misspelt"
         elif holders:
             found, other = holders[0].attributes[name], holders[0].name
+            how = "transient on peer" if found.owner == "status" else "on peer"
         else:
             continue
         claim = conclude(
@@ -270,7 +290,7 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
             cite("inferred", Line(blockage.input.source, found.line or 1), node=node.name),
             "cause",
             name=name,
-            how="misspelt" if alike else "transient on peer" if found.owner == "status" else "on peer",
+            how=how,
             value=found.value,
             other=other,
         )

@@ -1,4 +1,10 @@
-"""What in the CIB kept a service from every node?  Follow each reason back to its root, and say how to lift it."""
+"""Explain what in the CIB kept a service from running on any node, and say how to remove the obstacle.
+
+Such a period is a `Blockage`. Its reasons form chains, for example: `web` cannot run because it is colocated with `db`,
+and `db` is banned from `n2` while `n1` is in standby mode. The reasons at the end of a chain, here the ban and the
+standby mode, are the *roots*, and the reasons in between are the *links*. If the ban is old and the standby mode came
+with the outage, the ban is the cause and the standby mode is the trigger. To *lift* a reason is to remove it.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -69,9 +75,9 @@ class Blocker(NamedTuple):
 
 
 def split_blockers(blockers: Sequence[Blocker], began: float | None) -> tuple[list[Blocker], list[Blocker]]:
-    """Return the blockers that came with an outage, and the older ones without which there would have been a place."""
-    recent = [one for one in blockers if began is not None and _came_with_outage(one, began)]
-    return recent, [one for one in blockers if one not in recent]
+    """Return the blockers that appeared with an outage that `began` at a time, and those that existed before."""
+    recent = [blocker for blocker in blockers if began is not None and _came_with_outage(blocker, began)]
+    return recent, [blocker for blocker in blockers if blocker not in recent]
 
 
 def _came_with_outage(blocker: Blocker, began: float) -> bool:
@@ -131,7 +137,7 @@ def _find_roots(case: Case, blockage: Blockage) -> _Roots:
     liftable = [reason for reason in ranked if reason.kind not in NODE_GONE]
     blockers = [Blocker(reason, _date_reason(case.store, blockage, reason)) for reason in liftable]
     recent, older = _split_roots(case, blockage, blockers)
-    # That a node is gone is left to its state, and is a cause here only if nothing else is known.
+    # An absent node is explained from the node's history, so the CIB's reason counts only if that history is unknown.
     if not liftable and list_nodes_away(case.store, blockage.at or inf):
         return _Roots(ranked, recent, older, [])
     earliest = older or recent or ranked
@@ -176,7 +182,7 @@ def _loosen(cib: Cib | None, blockage: Blockage, causes: Sequence[Reason], links
 
 
 def _drop_traced_changes(claims: Sequence[AnyClaim], lack: Link) -> list[AnyClaim]:
-    """Return the claims without the changes of an attribute that the account of its absence already cites."""
+    """Return the claims without the changes of an attribute that the explanation in `lack` already cites."""
     cited = {claim.evidence for claim in lack.claims}
     return [claim for claim in claims if not (claim.family == "AttributeChanged" and claim.evidence in cited)]
 
@@ -217,14 +223,14 @@ def _find_barring_failure(case: Case, reason: Reason) -> Finding | None:
     """Return the finding about the failed start or probe that a reason in the CIB records."""
     if reason.at is None:
         return None
-    own = (
-        one
-        for one in case.by_id.values()
-        if is_operation(one) and one.operation in (*BLOCKING, "probe") and one.node == reason.node
-        if strip_instance(one.resources[0]) == (reason.subject or reason.resource) and one.at is not None
-        if one.at - LEAD_UP_S <= reason.at <= (one.until or one.at) + NODE_GONE_S
+    matching = (
+        finding
+        for finding in case.by_id.values()
+        if is_operation(finding) and finding.operation in (*BLOCKING, "probe") and finding.node == reason.node
+        if strip_instance(finding.resources[0]) == (reason.subject or reason.resource) and finding.at is not None
+        if finding.at - LEAD_UP_S <= reason.at <= (finding.until or finding.at) + NODE_GONE_S
     )
-    return max(own, key=lambda one: unknown_first(one.at), default=None)
+    return max(matching, key=lambda finding: unknown_first(finding.at), default=None)
 
 
 def lift_reasons(
@@ -234,10 +240,11 @@ def lift_reasons(
     triggers: Sequence[Reason] = (),
     older: Sequence[object] = (),
 ) -> Iterator[Remedy]:
-    """Yield what lifts each cause and, as the other way back, a trigger on another node.
+    """Yield the steps that remove each cause, and those that take back a trigger such as standby mode.
 
-    One open node brings the service back; the other steps only remove a cause.  A change of the cluster's design is
-    among those if the trigger can be taken back.  Of an outage that is over, only such a change is left to do.
+    The service returns as soon as one node is open to it, so only the steps for one node and the harmless ones are
+    urgent. A change of the cluster's design is not urgent if a trigger can be taken back instead. If the outage is
+    over, only the causes that are still part of the design get a step.
     """
     from pcmklog.state.placement.remedies import lift_step  # noqa: PLC0415 - most bundles have no blockage
 
@@ -245,32 +252,56 @@ def lift_reasons(
     if cib is None:
         return
     if not blockage.is_present:
-        causes, triggers = [one for one in causes if _is_still_configured(case, cib, one)], ()
-    reasons = [*causes, *(one for one in triggers if not causes or one.kind in REVERSIBLE)]
-    former = {one: found[0].value for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
+        causes, triggers = [cause for cause in causes if _is_still_configured(case, cib, cause)], ()
+    reasons = [*causes, *(trigger for trigger in triggers if not causes or trigger.kind in REVERSIBLE)]
+    wiped_values = {}  # of the attributes that a restart erased, so that the step can set them again
+    for reason in reasons:
+        if wiped := find_wiped_value(case.store, cib, reason, blockage.at):
+            wiped_values[reason] = wiped[0].value
     later = map_later_losses(case.store, blockage, reasons)
-    reasons, former = [*reasons, *later], former | later
-    steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
-    liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
+    reasons, wiped_values = [*reasons, *later], wiped_values | later
+    liftable: list[tuple[str, Reason]] = []
+    for reason in reasons:
+        step = lift_step(reason, cib, wiped_values.get(reason, ""))
+        if step and all(step != earlier for earlier, _ in liftable):
+            liftable.append((step, reason))
+    liftable = _merge_similar_steps(liftable, restores_values=bool(wiped_values))
+    yield from _make_lifting_remedies(blockage, liftable, triggers, older)
+
+
+def _merge_similar_steps(liftable: list[tuple[str, Reason]], *, restores_values: bool) -> list[tuple[str, Reason]]:
+    """Return one step with all commands if the steps only clear bans, or do the same on several nodes."""
+    if not liftable:
+        return liftable
+    first_step, first_reason = liftable[0]
     if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
         commands = (found for step, _ in liftable for found in REFERENCE.findall(step))
-        liftable = [("\n".join((get_step("clear-bans"), *commands)), liftable[0][1])]
-    elif len({step.partition("\n")[0] for step, _ in liftable}) == 1 and (
-        former or liftable[0][1].kind in OF_ALL_NODES
-    ):
+        return [("\n".join((get_step("clear-bans"), *commands)), first_reason)]
+    have_same_first_line = len({step.partition("\n")[0] for step, _ in liftable}) == 1
+    if have_same_first_line and (restores_values or first_reason.kind in OF_ALL_NODES):
         further = (found for step, _ in liftable[1:] for found in REFERENCE.findall(step))
-        liftable = [("\n".join((liftable[0][0], *further)), liftable[0][1])]
+        return [("\n".join((first_step, *further)), first_reason)]
+    return liftable
+
+
+def _make_lifting_remedies(
+    blockage: Blockage, liftable: Sequence[tuple[str, Reason]], triggers: Sequence[Reason], older: Sequence[object]
+) -> Iterator[Remedy]:
+    """Yield a remedy for each step.  The node of the first step is the one that is opened to the service."""
     can_undo = any(reason in triggers for _, reason in liftable)
     for step, reason in liftable:
-        is_first = reason == liftable[0][1]
-        if reason.kind in NODE_GONE and not is_first:
-            continue
-        about = f"{reason.resource} on {reason.node}" + f" ({reason.kind} {reason.subject})" * (not is_first)
-        is_needed = reason.node in (None, liftable[0][1].node) and not (can_undo and reason.kind in DISPLACED)
+        first = liftable[0][1]
+        about = f"{reason.resource} on {reason.node}"
+        if reason != first:
+            if reason.kind in NODE_GONE:
+                continue
+            about += f" ({reason.kind} {reason.subject})"  # a remedy about the same thing would replace the first
+        is_needed = reason.node in (None, first.node) and not (can_undo and reason.kind in DISPLACED)
         restores = blockage.is_present and (is_needed or reason.kind in REVERSIBLE)
-        follows = (reason.subject or reason.resource) * (reason.kind in BARS_NODE)
+        resource = reason.subject or reason.resource
+        follows = resource if reason.kind in BARS_NODE else ""  # a cleanup follows the repair of the failed resource
         if reason.kind == "fail-count" and reason in older:
-            values = {"resource": reason.subject or reason.resource, "node": reason.node or ""}
+            values = {"resource": resource, "node": reason.node or ""}
             yield replace(make_remedy("old-failure", about, values), restores=restores, follows=follows)
         else:
             yield Remedy(about, step, {"resource": blockage.resources[0]}, restores=restores, follows=follows)
@@ -289,7 +320,9 @@ def _is_still_configured(case: Case, then: Cib, reason: Reason) -> bool:
 
 def _date_reason(store: Store, blockage: Blockage, reason: Reason) -> float | None:
     change = find_origin(store, reason.ids, blockage.at) if reason.ids else None
-    return None if _was_dormant(store, blockage, reason) else change.ts if change else reason.at
+    if _was_dormant(store, blockage, reason):
+        return None
+    return change.ts if change else reason.at
 
 
 def _was_dormant(store: Store, blockage: Blockage, reason: Reason) -> bool:
@@ -316,7 +349,7 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
 
 
 def _ask_about_value(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
-    """Ask why an agent set the value on which a blockage rests; for a promotion score, with its last complaint."""
+    """Ask why an agent set the value that blocks a service.  For a missing promotion score, quote the agent's error."""
     store, seen, cib = case.store, blockage.at, load_cib(case.store, blockage.input.source)
     change = find_attribute_change(store, blockage)
     setter = find_setter(cib, change.name) if cib and change else None

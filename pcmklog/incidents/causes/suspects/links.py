@@ -1,4 +1,8 @@
-"""Explain why a small fault of the network split the cluster: a lowered token timeout, or a dead second link."""
+"""Explain why a minor network fault split the cluster.
+
+There are two explanations. Either the token timeout had been lowered, so that Corosync did not wait out a short
+interruption, or the redundant link was already down when the last working link failed.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -32,7 +36,7 @@ from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store
 
 TOKEN = compile_lazily(r"\btoken: *(\d{1,6})\b")
-MAX_FALLS = 40  # that are looked at in one incident
+MAX_LINK_FAILURES = 40  # that are examined in one incident
 
 
 class Lowering(NamedTuple):
@@ -44,29 +48,26 @@ class Lowering(NamedTuple):
 
 
 def list_lowered_token(case: Case) -> Iterator[Suspect]:
-    """Yield a lowered token by which a living node was lost, and was back or fenced before the former had run out."""
+    """Yield a lowered `token` as the cause if Corosync gave up on a running node only because of the lower value.
+
+    For example, `token` was lowered from 10000 to 1000 ms on two nodes, and the timeout is logged at 12:00:01. The
+    interruption then began at 12:00:00, and the former timeout would have expired only at 12:00:10.
+    """
     store = case.store
-    evidence = {proof for one in case.findings for proof in one.evidence}
+    evidence = {proof for finding in case.findings for proof in finding.evidence}
     timeout = next((event for event in store.dated_events("totem.token_lost") if event.id in evidence), None)
     files = read_files(store, "corosync.conf") if timeout else []
     if timeout is None or not files:
         return
-    file = next((one for one in files if one.node == timeout.node), files[0])
+    file = next((file for file in files if file.node == timeout.node), files[0])
     token_ms, effective_ms = parse_number(file.values.get("totem.token")), compute_token_ms(store, file.values)
     lowering = _find_lowering(store, file, token_ms, timeout.ts) if token_ms else None
     if not token_ms or lowering is None or not _is_in_force(store, lowering, timeout, effective_ms):
         return
+    # The effective timeout is `token` plus an allowance for the number of nodes, which applied to the old value too.
     former_ms = effective_ms - token_ms + lowering.old_ms
     began = timeout.ts - effective_ms / 1000
-    deadline = began + former_ms / 1000
-    loss = find_link_loss(store, [timeout.id])
-    has_stalled = any(began <= (one.ts or inf) <= deadline for one in store.events(*STALLS))
-    if loss is None or not (has_stalled or loss.are_both_alive) or list_network_changes(store, loss):
-        return
-    is_back = any(began <= one.left and (one.rejoined or inf) <= deadline for one in read_absences(store))
-    is_fenced = any(one.is_done and began <= (one.ended or inf) <= deadline for one in read_fencings(store))
-    is_recent = lowering.at is not None and began - lowering.at <= RECENT_ACTIVITY_S
-    if not (is_back or has_stalled or (is_fenced and is_recent)):
+    if not _would_have_survived(store, timeout, lowering, began=began, former_expiry=began + former_ms / 1000):
         return
     support = cite("inferred", lowering.proof, lowering.at)
     claim = conclude(
@@ -76,8 +77,29 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
     yield Suspect(PROVEN, [claim], [make_remedy("restore-token", "token", values)])
 
 
+def _would_have_survived(
+    store: Store, timeout: Event, lowering: Lowering, *, began: float, former_expiry: float
+) -> bool:
+    """Return whether the former timeout would have outlasted an interruption that `began` at a time.
+
+    That is so if Corosync only stalled, or if the node rejoined before `former_expiry`. A node that was fenced by then
+    had no chance to rejoin, so it counts only if the timeout was lowered recently.
+    """
+    loss = find_link_loss(store, [timeout.id])
+    has_stalled = any(began <= (stall.ts or inf) <= former_expiry for stall in store.events(*STALLS))
+    if loss is None:
+        return False
+    was_running = has_stalled or loss.are_both_alive
+    if not was_running or list_network_changes(store, loss):  # a change of the network is the better explanation
+        return False
+    is_back = any(began <= away.left and (away.rejoined or inf) <= former_expiry for away in read_absences(store))
+    is_fenced = any(row.is_done and began <= (row.ended or inf) <= former_expiry for row in read_fencings(store))
+    is_recent = lowering.at is not None and began - lowering.at <= RECENT_ACTIVITY_S
+    return is_back or has_stalled or (is_fenced and is_recent)
+
+
 def _find_lowering(store: Store, file: ConfigFile, token_ms: int, before: float) -> Lowering | None:
-    """Return the higher value that a logged edit replaced, or else that a backup of the file has."""
+    """Return the former, higher `token`, according to a logged edit or else to a backup of the file."""
     for edit in reversed(read_effects(store)):
         if edit.ts < before and edit.target.endswith("/corosync.conf"):
             text = parse_substitution(edit.activity.subject)
@@ -91,37 +113,42 @@ def _find_lowering(store: Store, file: ConfigFile, token_ms: int, before: float)
 
 
 def _is_in_force(store: Store, lowering: Lowering, timeout: Event, effective_ms: int) -> bool:
-    """Return whether Corosync logged the new timeout; for a release that logs none, whether it reloaded the edit."""
+    """Return whether Corosync logged the new timeout or, if its version logs no value, reloaded after the edit."""
     if logged_ms := parse_int(timeout.fields.get("ms")):
         return logged_ms == effective_ms
     reloads = store.events("corosync.reload_requested")
-    return any(is_between(one.ts, lowering.at, timeout.ts) for one in reloads)
+    return any(is_between(reload.ts, lowering.at, timeout.ts) for reload in reloads)
 
 
 # ---------------------------------------------------------------------- a link that was already down
-# Why did no second link carry on?  One that was down already is the cause, and the fall of the last the trigger.
+# The link that was already down is the cause, and the failure of the last working link is only the trigger.
 
 
 def list_dead_link(case: Case) -> Iterator[Suspect]:
-    """Yield the link that was down when the last one fell and the token was lost, while both ends went on logging."""
+    """Yield the link that was already down when the last working link failed, provided that both nodes kept running."""
     store = case.store
-    ids = {proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}
+    ids = {proof for finding in case.findings for proof in finding.evidence if isinstance(proof, int)}
     events = keep_dated_events(store.known(ids).values())
-    timeouts = [one.ts for one in events if one.kind == "totem.token_lost"]
-    falls = sorted((one for one in events if one.kind == DOWN), key=lambda one: one.ts)
-    near = (one for one in falls if any(abs(at - one.ts) <= COMMAND_EFFECT_S for at in timeouts))
-    found = [(fall, dead) for fall in islice(near, MAX_FALLS) for dead in list_dead_links(store, fall)]
-    loss = find_link_loss(store, [found[0][0].id]) if found else None
+    timeouts = [event.ts for event in events if event.kind == "totem.token_lost"]
+    failures = sorted((event for event in events if event.kind == DOWN), key=lambda event: event.ts)
+    near_timeout = (failure for failure in failures if any(abs(at - failure.ts) <= COMMAND_EFFECT_S for at in timeouts))
+    examined = islice(near_timeout, MAX_LINK_FAILURES)
+    found = [(failure, dead) for failure in examined for dead in list_dead_links(store, failure)]
+    if not found:
+        return
+    last_failure, first_dead = found[0]
+    loss = find_link_loss(store, [last_failure.id])
+    # A shutdown, a stalled Corosync or a crashed node also takes links down, without any fault of the network.
     if loss and not loss.is_explained and loss.are_both_alive:
-        fall, first = found[0]
-        yield _suspect_link(case, fall, [dead for _, dead in found if dead.link == first.link])
+        yield _suspect_link(case, last_failure, [dead for _, dead in found if dead.link == first_dead.link])
 
 
-def _suspect_link(case: Case, fall: Event, outages: Sequence[DeadLink]) -> Suspect:
+def _suspect_link(case: Case, last_failure: Event, outages: Sequence[DeadLink]) -> Suspect:
     """Return the claims on one link, which may have been down between several pairs of nodes."""
-    first = min(outages, key=lambda one: one.since)
-    node = min(frozenset.intersection(*(one.nodes for one in outages)) or first.nodes)
-    outages = [one for one in outages if node in one.nodes]
+    first = min(outages, key=lambda outage: outage.since)
+    # The step is for the node that all pairs have in common, if there is such a node.
+    node = min(frozenset.intersection(*(outage.nodes for outage in outages)) or first.nodes)
+    outages = [outage for outage in outages if node in outage.nodes]
     loss = None if first.was_never_up else find_link_loss(case.store, [first.event])
     changes = list_network_changes(case.store, loss) if loss else []
     claim = conclude(
@@ -129,24 +156,25 @@ def _suspect_link(case: Case, fall: Event, outages: Sequence[DeadLink]) -> Suspe
         cite("inferred", first.event, first.since),
         link=first.link,
         end=node,
-        peers=tuple(sorted({name for one in outages for name in one.nodes} - {node})),
-        last_link=fall.fields.get("link", ""),
+        peers=tuple(sorted({name for outage in outages for name in outage.nodes} - {node})),
+        last_link=last_failure.fields.get("link", ""),
         was_never_up=first.was_never_up,
     )
-    finding = next((one for one in case.findings if first.event in one.evidence and not first.was_never_up), None)
-    earlier = (cite_activity(one.activity, "before", "inferred") for one in changes[:1])
+    finding = next((found for found in case.findings if first.event in found.evidence and not first.was_never_up), None)
+    earlier = (cite_activity(change.activity, "before", "inferred") for change in changes[:1])
     remedy = _choose_remedy(first.link, node, outages, changes)
     return Suspect(PROVEN, [replace(claim, finding=finding), *earlier], [remedy])
 
 
-def _choose_remedy(link: str, end: str, outages: Sequence[DeadLink], effects: Sequence[Change]) -> Remedy:
+def _choose_remedy(link: str, end: str, outages: Sequence[DeadLink], changes: Sequence[Change]) -> Remedy:
+    """Return a check if the link is up again, the undo if one command took it down, or else the general repair."""
     values = {"link": link, "node": end}
-    if all(one.back is not None for one in outages):
+    if all(outage.back is not None for outage in outages):
         return make_remedy("check-links-first", "link", values)
-    if [effect.kind for effect in effects] == ["link-down"] and (node := effects[0].node):
-        values |= {"node": node, "place": node, "interface": effects[0].target}
+    if [change.kind for change in changes] == ["link-down"] and (node := changes[0].node):
+        values |= {"node": node, "place": node, "interface": changes[0].target}
         undo, check = (
-            make_undo(invert_link_down(effects[0]), "link", values),
+            make_undo(invert_link_down(changes[0]), "link", values),
             make_remedy("check-link-up", "link", values),
         )
         return replace(check, step=f"{undo.step}\n{check.step}")

@@ -1,4 +1,9 @@
-"""Why was a failed service not recovered?  No monitor noticed it, or a setting kept the cluster from acting."""
+"""Explain why the cluster did not recover a failed service.
+
+A *hold* is something in the CIB that keeps the cluster from acting on a failure, such as maintenance mode. A *gap* is a
+defect in the monitoring, such as a missing or disabled monitor. The third explanation is a node that Pacemaker's
+environment puts into standby mode at each start.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -40,22 +45,22 @@ MAX_OUTAGES, MAX_HOLDS = 4, 2
 
 def list_holds(case: Case) -> Iterable[Suspect]:
     """Return the settings for which a failed service stayed down; its failure is then only the trigger."""
-    reported = {name for one in case.findings if find_blockage(case.store, one) for name in one.resources}
-    failed = {name for one in case.findings if one.operation for name in one.resources}
+    # A resource whose finding has a blockage is explained in `moves/blockages.py`.
+    reported = {name for finding in case.findings if find_blockage(case.store, finding) for name in finding.resources}
+    failed = {name for finding in case.findings if finding.operation for name in finding.resources}
     rows = [row for row in case.incident.outages if row.cause == "failed" or row.resource in failed]
     rows = [row for row in rows if row.resource not in reported and not row.is_removed]
-    waited = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= LEFT_DOWN_S]
-    found = {ids: suspect for row in waited[:MAX_OUTAGES] for ids, suspect in _explain_outage(case, row)}
-    return [*found.values()][:MAX_HOLDS] or [*_list_past_maintenance(case, rows)][:1]
+    left_down = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= LEFT_DOWN_S]
+    by_setting = {ids: suspect for row in left_down[:MAX_OUTAGES] for ids, suspect in _explain_outage(case, row)}
+    return [*by_setting.values()][:MAX_HOLDS] or [*_list_past_maintenance(case, rows)][:1]
 
 
 def _list_past_maintenance(case: Case, outages: Iterable[Row]) -> Iterator[Suspect]:
     """Yield the maintenance mode in which a service ended, and whose end let the cluster recover it."""
     for row in (row for row in outages if row.ended and row.ended - row.began >= NOTABLE_WAIT_S):
         mode = find_maintenance(case.store, row.began)
-        if mode and mode == find_maintenance(case.store, row.began + NOTABLE_WAIT_S) != find_maintenance(
-            case.store, row.ended
-        ):
+        has_lasted = mode and mode == find_maintenance(case.store, row.began + NOTABLE_WAIT_S)
+        if mode and has_lasted and mode != find_maintenance(case.store, row.ended):
             support = cite("inferred", mode.proof, mode.ts)
             claim = Concluded(kind=IN_MAINTENANCE, values=(("resource", row.resource),), **support)
             origin = WhoSet(("cib-bootstrap-options-maintenance-mode",), row.began, None)
@@ -79,15 +84,15 @@ def list_unfenced_stops(case: Case) -> Iterator[Suspect]:
 
 
 def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], Suspect]]:
-    """Yield each hold in the CIB in which the cluster waited, with the ids of its setting."""
+    """Yield each hold that the CIB had in the middle of an outage, with a key that identifies its setting."""
     from pcmklog.state.placement import holds  # noqa: PLC0415 - only a long outage needs it
 
     store, failed = case.store, outage.noticed or outage.latest
     used = find_input(store, None if outage.ended is None else (failed + outage.ended) / 2)
-    placement = (
-        load_placement(store, used.source) if used and (used.ts or inf) >= outage.began - SAME_MOMENT_S else None
-    )
-    if used is None or placement is None or outage.resource not in placement.resources:
+    if used is None or (used.ts or inf) < outage.began - SAME_MOMENT_S:  # an older input does not show the failure
+        return
+    placement = load_placement(store, used.source)
+    if placement is None or outage.resource not in placement.resources:
         return
     for reason in holds.list_holds(placement, outage.resource):
         origin = find_origin(store, reason.ids, used.ts)
@@ -102,8 +107,8 @@ def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], 
             )
         else:
             claim, remedy = NoPlace(reason=reason, **support), _lift_hold(case, placement.cib, reason)
-            ruling, origin_of = PROVEN, WhoSet(reason.ids, failed, None)
-            yield reason.ids, Suspect(ruling, [claim], [remedy] if remedy else (), questions=[origin_of])
+            who_set = WhoSet(reason.ids, failed, None)
+            yield reason.ids, Suspect(PROVEN, [claim], [remedy] if remedy else (), questions=[who_set])
 
 
 def _lift_hold(case: Case, then: Cib, reason: Reason) -> Remedy | None:
@@ -131,8 +136,8 @@ def list_gaps(case: Case) -> Iterator[Suspect]:
     """Yield what kept the monitors from restoring a service; its end is then only the trigger."""
     for finding in case.findings:
         if finding.variant == "died-unnoticed":
-            own = (one for one in find_unnoticed_deaths(case.store) if one.failed.id in finding.evidence)
-            yield _explain_death(case, finding, next(own))
+            deaths = (death for death in find_unnoticed_deaths(case.store) if death.failed.id in finding.evidence)
+            yield _explain_death(case, finding, next(deaths))
             return
     down = {row.resource for row in case.incident.outages if row.cause == "failed" and row.stopped is None}
     for finding in (one for one in case.findings if one.operation == "monitor" and one.resources):
@@ -176,11 +181,10 @@ def _suspect_gap(case: Case, finding: Finding, gap: MonitorGap, definition: Line
     )
     if gap.kind == "wrapper":
         values = {"resource": name, "unit": unit}
-        remedies = (
-            make_remedy("start-instance", finding.node or "", values),
-            make_remedy("monitor-wrapper", name, values),
-        )
-        return Suspect(PROVEN, [claim], remedies[finding.until is not None :])
+        start = make_remedy("start-instance", finding.node or "", values)
+        add_monitor = make_remedy("monitor-wrapper", name, values)
+        is_still_down = finding.until is None
+        return Suspect(PROVEN, [claim], (start, add_monitor) if is_still_down else (add_monitor,))
     return Suspect(PROVEN, [claim], _close_gap(case, name), questions=questions)
 
 
@@ -195,7 +199,7 @@ def _close_gap(case: Case, name: str) -> tuple[Remedy, ...]:
 
 
 # ---------------------------------------------------------------------- standby mode at the start
-# Who put the node in standby, if nobody did?  Pacemaker itself, where its environment tells it to join so.
+# With `PCMK_node_start_state=standby` in its environment, Pacemaker puts its own node into standby mode when it joins.
 
 
 def list_start_states(case: Case) -> Iterator[Suspect]:
@@ -222,7 +226,7 @@ def list_start_states(case: Case) -> Iterator[Suspect]:
 
 
 def _list_blockages(case: Case) -> Iterator[tuple[Blockage, Role | None]]:
-    """Yield the times without a place in an incident; beside a failure, a closed node only made it worse."""
+    """Yield the periods in which a service could run nowhere.  Next to a failure, such a period only made it worse."""
     for blockage in (one for one in find_blockages(case.store) if one.intent == "failure"):
         if any(
             row.resource in blockage.resources and case.incident.covers(blockage.at) for row in case.incident.outages

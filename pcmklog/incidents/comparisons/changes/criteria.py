@@ -1,4 +1,9 @@
-"""Derive from a failure the links and the scope by which changes are ranked."""
+"""Derive from a failure the criteria by which `ranking.py` ranks the earlier changes.
+
+A *link* is an object that matters to the failure, together with the reason. For example, if the error mentions
+`/etc/app.conf`, an edit of that file ranks high. The *scope* says on which nodes and since when a change can have
+caused the failure. A successful run *clears* the changes before it, because it shows that they were harmless.
+"""
 
 import posixpath
 import re
@@ -34,7 +39,7 @@ from pcmklog.state.placement.history import load_latest_cib
 from pcmklog.store import Store
 
 MAX_ERRORS = 40  # different ones, of each failed operation or daemon
-MIN_REPEATS, MAX_EARLIER = 3, 4
+MIN_REPEATS, MAX_EARLIER = 3, 4  # how often an earlier error must occur, and how many such errors are used
 CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync (?:cfgtool|quorumtool|cmapctl)", "stonith")
 MAX_OUTPUT_LINES = 40  # a command that could not run prints little
 LOADER_ERROR = compile_lazily(
@@ -44,7 +49,7 @@ LATE_REASONS = (*OF_WHOLE_NODE, "certificate dates", "expired account")
 MAX_COMPARED, MAX_DIFFERENCES = 40, 3
 LEAST_POINTS = 5.5  # nodes differ in much, so a similar name is not enough
 KIND_BY_VALUES: dict[str, ObjectKind] = {"package": "package", "user": "user", "group": "user"}
-BRIDGING_KINDS = ("path", "package", "interface", "subnet", "user")
+BRIDGING_KINDS = ("path", "package", "interface", "subnet", "user")  # the objects of a difference that become links
 
 
 class Criteria(NamedTuple):
@@ -54,14 +59,14 @@ class Criteria(NamedTuple):
     links: Sequence[Link]
     scope: Scope
     success: LastSuccess | None = None
-    errors: tuple[LoggedError, ...] = ()  # that lead back from the failure
+    errors: tuple[LoggedError, ...] = ()  # from before a resource ran out, and of the collector's commands
 
 
 def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], differs: Iterable[Lead]) -> Criteria:
     """Return the criteria for a focus.  `findings` are those of the whole cluster."""
     if not focus.failures:
         return _make_criteria_for_time(store, focus)
-    failed, nodes = focus.failures[0], [one.node for one in focus.failures]
+    failed, nodes = focus.failures[0], [failure.node for failure in focus.failures]
     candidates = list_candidates(store, nodes, failed.at + ROUNDING_S)
     cib = load_latest_cib(store, failed.at)
 
@@ -72,7 +77,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
     if collected:
         messages.append(collected.message)
     links = [link for message in messages for link in needs.link_error(message)]
-    links += (link for one in earlier for link in needs.link_text("earlier error", one.message))
+    links += (link for error in earlier for link in needs.link_text("earlier error", error.message))
     links = needs.merge_links(links, list_standing_links(store, failed, cib, [focus.title, *messages]))
     links += needs.resolve_symlinks(store, failed, links)
 
@@ -80,7 +85,7 @@ def derive_criteria(store: Store, focus: Focus, findings: Sequence[Finding], dif
         return next(iter(store.evidences([proof], most=1)[0]), None)
 
     links += link_differences(differs, make_linker(store, links), read_line)
-    successes = {one: find_last_success(store, one, findings) for one in focus.failures}
+    successes = {failure: find_last_success(store, failure, findings) for failure in focus.failures}
     scope = _make_scope(store, successes, cib, is_slow=any(map(shows_late, messages)))
     return Criteria(candidates, links, scope, successes[failed], (*earlier[:1], *filter(None, [collected])))
 
@@ -111,10 +116,10 @@ def list_standing_links(store: Store, failed: Failed, cib: Cib | None, messages:
 def _make_scope(store: Store, successes: dict[Failed, LastSuccess | None], cib: Cib | None, *, is_slow: bool) -> Scope:
     """Return the scope for some failures, the first of which counts most.  No success clears a fault that `is_slow`."""
     failed = next(iter(successes))
-    cleared = frozenset(one.node for one, success in successes.items() if _clears(store, success, one))
+    cleared = frozenset(failure.node for failure, success in successes.items() if _clears(store, success, failure))
     return Scope(
         at=failed.at,
-        bounds={one.node: success.at if success else -inf for one, success in successes.items()},
+        bounds={failure.node: success.at if success else -inf for failure, success in successes.items()},
         cleared=frozenset() if is_slow else cleared,
         shared_directories=[mount.directory for mount in list_mounts(cib)] if cib else (),
         involves_peers=failed.kind == "join" or failed.operation == FENCING,
@@ -134,7 +139,7 @@ def _clears(store: Store, success: LastSuccess | None, failed: Failed) -> bool:
 
 
 # ---------------------------------------------------------------------- errors
-# Gather the errors of a failure, and go one link back from them.
+# Gather the errors of a failure, and the earlier errors that may have led to it.
 
 
 def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
@@ -142,8 +147,8 @@ def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
     errors: dict[str, LogLine] = {}
     for subject in subjects:
         _, tied = read_tied_lines(store, subject)
-        own = {shape_line(line): line for line, _ in tied if _is_error(line)}
-        errors |= dict([*own.items()][-MAX_ERRORS:])
+        by_shape = {shape_line(line): line for line, _ in tied if _is_error(line)}
+        errors |= dict([*by_shape.items()][-MAX_ERRORS:])
     return [*errors.values()]
 
 
@@ -210,7 +215,7 @@ def link_differences(leads: Iterable[Lead], linker: Linker, read_line: ReadLine)
             if best and best.points >= LEAST_POINTS and best.points > rated.get(name, (0.0,))[0]:
                 rated[name] = best.points, objects
     closest = sorted(rated.values(), key=lambda pair: -pair[0])[:MAX_DIFFERENCES]
-    return [Link("difference", one) for _, objects in closest for one in objects if one.kind in BRIDGING_KINDS]
+    return [Link("difference", named) for _, objects in closest for named in objects if named.kind in BRIDGING_KINDS]
 
 
 def _list_parts(lead: Lead, read_line: ReadLine) -> Iterator[tuple[str, tuple[NamedObject, ...]]]:

@@ -11,6 +11,11 @@ LinkKind = Literal[
     "error", "earlier error", "agent", "parameter", "unit", "software", "configured", "dependency", "difference",
     "port", "definition", "account", "companion", "symlink", "error class", "subsystem", "none",
 ]  # fmt: skip
+"""Where the failure refers to an object: in its `error`, in a `parameter` of the resource, and so on.
+
+With `error class` and `subsystem`, a change shares no object with the failure and is only in the same area.
+`ranking.POINTS` has the points for each kind.
+"""
 Strength = Literal["strong", "weak", "none"]
 
 
@@ -30,7 +35,7 @@ NO_LINK = Link("none")
 
 @dataclass(frozen=True, kw_only=True)
 class RankedChange:
-    """One entry of the list."""
+    """An entry of the list of changes.  `shared` is the changed object that matches the object of the `link`."""
 
     at: float | None
     node: str | None

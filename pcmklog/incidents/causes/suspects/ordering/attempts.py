@@ -23,21 +23,24 @@ Run = tuple[str, float, float]
 
 
 def was_in_order_later(failure: Failure, unit: str, phase: Phase) -> bool:
-    """Return whether the node had the right order after its last such fault: by an unlogged repair, or by chance."""
-    store, own = failure.store, failure.finding
-    alike = (
-        one.at
-        for one in keep_dated_findings(failure.case.by_id.values())
-        if (one.code, one.node) == (own.code, own.node)
+    """Return whether the `unit` was available in time in a later boot or shutdown of the same node.
+
+    The order may then have been repaired without a trace in the logs, or it may have been right by chance.
+    """
+    store, finding = failure.store, failure.finding
+    recurrences = (
+        found.at
+        for found in keep_dated_findings(failure.case.by_id.values())
+        if (found.code, found.node) == (finding.code, finding.node)
     )
-    since = max([phase.until, *alike])
+    since = max([phase.until, *recurrences])
     runs: Iterable[Run]
     if not failure.is_operation:
         runs = list_good_corosync_starts(store, phase.node)
     elif phase.kind == "boot":
         runs = _list_pacemaker_starts(store, phase.node, since)
     else:
-        runs = _list_good_operations(store, failure.name, own.operation)
+        runs = _list_good_operations(store, failure.name, finding.operation)
     later = sorted((began, ended) for node, began, ended in runs if node == phase.node and began > since)
     for began, ended in later[:MAX_RUNS]:
         other = find_phase(store, phase.node, began)
@@ -67,8 +70,8 @@ def _has_run_since_boot(store: Store, unit: str, boot: Phase) -> bool:
 def _list_good_operations(store: Store, resource: str, task: str) -> Iterator[Run]:
     """Yield the runs of an operation that succeeded."""
     for (name, node), rows in load_results(store).by_place.items():
-        own = [row for row in rows if row.ok and row.task == task] if strip_instance(name) == resource else []
-        for row in own[-MAX_RUNS:]:
+        successes = [row for row in rows if row.ok and row.task == task] if strip_instance(name) == resource else []
+        for row in successes[-MAX_RUNS:]:
             yield node, find_beginning(store, resource, task, node, row.ts) or row.ts, row.ts
 
 
@@ -76,8 +79,8 @@ def _list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Ru
     """Yield when the later boots of a node started Pacemaker, whose first line may come just after their end."""
     starts = [run.began for run in store.table("life") if (run.node, run.role) == (node, "mcp") and run.began]
     for boot in islice(list_boot_spans(store, node, since), MAX_RUNS):
-        if own := [ts for ts in starts if boot.began <= ts <= boot.ended + SYSLOG_START_S]:
-            at = min(*own, boot.ended)
+        if in_boot := [ts for ts in starts if boot.began <= ts <= boot.ended + SYSLOG_START_S]:
+            at = min(*in_boot, boot.ended)
             yield node, at, at
 
 

@@ -37,7 +37,7 @@ def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspe
     """Yield the other unit whose stop or start systemd passed on to the unit of a resource."""
     case, question = asked
     unit = f"{question.unit}.service"
-    resource = next((name for name, own in map_units(case.store).items() if unit in own), None)
+    resource = next((name for name, units in map_units(case.store).items() if unit in units), None)
     if question.node is None or resource is None or question.unit in _list_commanded_units(case, question):
         return
     for dependency in _list_declared(case.store, question, question.node):
@@ -56,8 +56,8 @@ def _list_declared(store: Store, question: WhoRanUnit, node: str) -> list[Depend
 def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:
     """Return the words of the commands that started or stopped a unit on the node just before."""
     activities = read_activities(case.store, question.at - COMMAND_EFFECT_S, question.at + ROUNDING_S)
-    own = (act for act in activities if act.node == question.node)
-    commands = (act.subject for act in own if is_command_of_kind(act.subject, "starts_or_stops_unit"))
+    on_node = (act for act in activities if act.node == question.node)
+    commands = (act.subject for act in on_node if is_command_of_kind(act.subject, "starts_or_stops_unit"))
     return [word.removesuffix(".service") for command in commands for word in command.split()]
 
 
@@ -85,26 +85,32 @@ def _suspect_dependency(case: Case, question: WhoRanUnit, resource: str, depende
 
 
 def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:
-    """Yield such a unit, if Pacemaker started without Corosync, or a shutdown of the host stopped Corosync first."""
+    """Yield a local `pacemaker.service` without that dependency, if Corosync was missing or stopped too early."""
     store, node, finding, harms = failure.store, failure.node, failure.finding, load_footprints()["harms"]
     is_stop = finding.code in harms["corosync run"] and not finding.quote
-    if not (
-        node and (finding.code in harms["corosync boot"] or (is_stop and find_host_shutdown(store, node, failure.at)))
-    ):
+    if not node:
+        return
+    lacked_corosync = finding.code in harms["corosync boot"] or (
+        is_stop and find_host_shutdown(store, node, failure.at)
+    )
+    if not lacked_corosync:
         return
     files = read_etc_files(store, node, lambda path: path == UNIT or path.startswith(f"{UNIT}.d/"))
     section = next((line for line in files.get(UNIT, ()) if line.text == "[Unit]"), None)
     if section is None or any(DEPENDENCY.match(line.text) for lines in files.values() for line in lines):
         return
     changes = read_change_history(store).list_between(-inf, inf)
-    writes = [one for one in changes if (one.kind, one.node, one.target) == ("written", node, UNIT)]
-    if any(one.ts > failure.at for one in writes):  # the bundle has another text than the failure had
+    writes = [change for change in changes if (change.kind, change.node, change.target) == ("written", node, UNIT)]
+    if any(change.ts > failure.at for change in writes):  # the file was changed after the failure
         return
     values = {"path": UNIT, "place": node}
     claim = Concluded(kind="unit-replaced", values=(*values.items(),), **cite("inferred", section.proof, None, node))
     remedy = replace(make_remedy("unit-replaced", UNIT, values), restores=False)
     yield Suspect(
-        PROVEN, [claim], [remedy], commands=[one.activity for one in writes[-1:] if one.activity.kind != "file"]
+        PROVEN,
+        [claim],
+        [remedy],
+        commands=[change.activity for change in writes[-1:] if change.activity.kind != "file"],
     )
 
 
@@ -113,13 +119,16 @@ def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:
 
 
 def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
-    """Return the only unit that had long been starting at a time, and upon whose end Corosync was started."""
-    last = {one.name: one for one in changes if one.ts <= at}
-    since = max((one.ts for one in last.values() if one.unit == COROSYNC), default=-inf)
-    pending = [one for one in last.values() if one.action == "starting" and since < one.ts <= at - MIN_UNIT_WAIT_S]
-    jobs = select_jobs([*pending, *(one for one in changes if one.ts > at)], "boot")
-    start = min((one.began for one in jobs if one.key == COROSYNC), default=inf)
-    holders = [one for one in jobs if one.began < at and 0 <= start - one.done <= ROUNDING_S]
+    """Return the unit for which Corosync was waiting at a time, if exactly one unit qualifies.
+
+    The unit had been starting for at least `MIN_UNIT_WAIT_S`, and systemd started Corosync as soon as it had finished.
+    """
+    latest = {change.name: change for change in changes if change.ts <= at}.values()
+    since = max((change.ts for change in latest if change.unit == COROSYNC), default=-inf)
+    pending = [change for change in latest if change.action == "starting" and since < change.ts <= at - MIN_UNIT_WAIT_S]
+    jobs = select_jobs([*pending, *(change for change in changes if change.ts > at)], "boot")
+    corosync_start = min((job.began for job in jobs if job.key == COROSYNC), default=inf)
+    holders = [job for job in jobs if job.began < at and 0 <= corosync_start - job.done <= ROUNDING_S]
     return holders[0] if len(holders) == 1 else None
 
 
@@ -129,17 +138,21 @@ def list_slow_units(failure: Failure) -> Iterator[Suspect]:
     The fencing cuts that boot short, so the end of the unit is usually that of the next boot.
     """
     store, finding = failure.store, failure.finding
-    own = (one for one in read_fencings(store) if one.is_startup and set(one.events) & set(finding.evidence))
-    fencing = next(own, None)
+    cited = (row for row in read_fencings(store) if row.is_startup and set(row.events) & set(finding.evidence))
+    fencing = next(cited, None)
     if fencing is None or (at := fencing.wanted) is None:
         return
     node = fencing.target
     changes = read_unit_changes(store, node, at - LONGEST_BOOT_S, at + LONGEST_BOOT_S, with_mounts=True)
     if (job := select_holder(changes, at)) is None:
         return
-    began = max(one.ts for one in changes if one.action == "starting" and one.name == job.key and one.ts <= job.done)
+    began = max(
+        change.ts
+        for change in changes
+        if change.action == "starting" and change.name == job.key and change.ts <= job.done
+    )
     name, seconds = job.step.name, job.done - began
     claim = StartHeldUp(unit=name, seconds=seconds, **cite("inferred", job.step.proof, job.began, node))
-    deadtime = f"{(ceil(seconds / MINUTE_S) + 1) * MINUTE_S}s"
+    deadtime = f"{(ceil(seconds / MINUTE_S) + 1) * MINUTE_S}s"  # whole minutes, with one minute to spare
     values = {"node": node, "name": describe_unit(name), "unit": job.step.unit, "value": deadtime}
     yield Suspect(PROVEN, [claim], [look_up_name_first(make_remedy("free-corosync-start", node, values))])

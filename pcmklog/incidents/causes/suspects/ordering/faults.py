@@ -1,7 +1,10 @@
-"""Offer the unit that a resource or daemon needed, and that came up after it or went down before it.
+"""Find the systemd unit that a resource or daemon needed, but that started too late or stopped too early.
 
-A unit is the cause if it is the only one that is tied to the failure. The order of events alone makes no
-unit a suspect.
+The *victim* is the resource or daemon that failed. A *tie* is evidence that a unit provides something that the victim
+lacked. For example, `app` failed because `/srv/data` was missing, and `srv-data.mount` finished only afterwards.
+
+A unit is the cause if it is the only one with the best tie, and several such units are only possible causes. The order
+of events alone makes no unit a suspect.
 """
 
 from collections.abc import Iterator, Sequence
@@ -41,6 +44,8 @@ UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had t
 
 
 class _TieFields(TypedDict):
+    """The fields that the claims `UnitStartedLate` and `UnitStoppedFirst` have in common."""
+
     unit: str
     logged_as: str
     resource: str
@@ -168,10 +173,6 @@ def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_pro
     return replace(claim, evidence=(*proofs,), seconds=delay if loss and delay >= 1 else None)
 
 
-# ---------------------------------------------------------------------- shutdowns
-# The general test at shutdown: find the unit that is tied to a failure and that systemd stopped too early.
-
-
 class StoppedUnit(NamedTuple):
     """A unit that systemd had begun to stop at a failure."""
 
@@ -187,7 +188,7 @@ def find_stopped_units(victim: Victim, shutdown: Phase) -> list[StoppedUnit]:
 
 
 def _is_gone(job: UnitJob, at: float) -> bool:
-    """Return whether a unit had begun to stop at a time; a mount is there until it is gone."""
+    """Return whether a unit was unavailable at a time: a service once its stop began, and a mount once it ended."""
     return (job.done if job.mount_point else job.began) <= at + ROUNDING_S
 
 
@@ -220,7 +221,7 @@ def _is_involved(failure: Failure, node: str) -> bool:
 
 
 def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
-    """Return the drop-in of an entry for a unit, unless that would close an ordering cycle."""
+    """Return the catalogue's `entry`, a drop-in that orders a unit, unless the opposite order is configured."""
     values = {"unit": step.unit, "name": describe_unit(step.name), "node": victim.node}
     values |= {"daemon": victim.daemon, "program": victim.name}
     remedy = make_remedy(entry, victim.failure.finding, values)
