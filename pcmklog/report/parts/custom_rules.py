@@ -22,22 +22,26 @@ def group_custom_findings(writer: Writer) -> dict[str, list[Row]]:
     return groups
 
 
-def write_custom_findings(writer: Writer, advised: Sequence[Account] = ()) -> list[Block]:
+def write_custom_findings(writer: Writer, shown: Sequence[Account] = ()) -> list[Block]:
     """Return the title and the advice of one finding of each rule.
 
-    `advised` are the incidents whose steps the document already prints.  Their advice is not repeated.
+    `shown` are the incidents that the document describes, beginning with the main one.  A finding that leads one of
+    them is listed too, because an incident's steps include only the first safe step of the finding's advice.
     """
-    printed = {account.incident["steps_of"] for account in advised if account.incident["actions"]}
-    headlines = {account.row.get("headline") for account in advised}
     items = []
     for findings in group_custom_findings(writer).values():
-        # A finding that gives an incident its title and its steps has already been reported in full.
-        unreported = [finding for finding in findings if finding["id"] not in printed & headlines]
-        if not unreported:
-            continue
-        first = unreported[0]
-        title = writer.refer(end_sentence(writer.mark(first["title"])), first["id"])
+        chosen = _choose_finding(findings, shown)
+        title = writer.refer(end_sentence(writer.mark(chosen["title"])), chosen["id"])
         count = plain(f"The rule matched {times(len(findings))}." if len(findings) > 1 else "")
-        advice = [] if first["id"] in printed else writer.write_step(facts.get_advice(first))
-        items.append([*make_paragraphs(join_texts(title, count)), *advice])
+        items.append([*make_paragraphs(join_texts(title, count)), *writer.write_step(facts.get_advice(chosen))])
     return make_section(HEADING, make_list(items))
+
+
+def _choose_finding(findings: Sequence[Row], shown: Sequence[Account]) -> Row:
+    """Return the first finding from the first shown incident that has any, or else the first of all findings."""
+    for account in shown:
+        finding_ids = set(account.row.get("findings", ()))
+        for finding in findings:
+            if finding["id"] in finding_ids:
+                return finding
+    return findings[0]

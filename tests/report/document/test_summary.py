@@ -76,6 +76,33 @@ def test_a_finding_of_a_users_rule_is_shown_with_its_title_and_advice_although_i
     assert "Findings of your own rules" not in summarize(sample_report(LATE_DATABASE))
 
 
+def add_users_finding(report, finding_id, title, advice):
+    finding = {"id": finding_id, "code": "SIT001", "title": title, "advice": advice, "advice_left": advice}
+    report["findings"].append(report["findings"][0] | finding)
+    report["rules"]["SIT001"] = {"name": "site", "what": "", "why": "", "remedy": "", "origin": "user"}
+
+
+def test_the_later_steps_of_a_users_rule_are_shown_although_its_finding_leads_the_incident():
+    report = copy.deepcopy(sample_report(LATE_DATABASE))
+    add_users_finding(report, "f99", "The node was cut off.", "1. Open a ticket.\n2. Attach the counters.")
+    report["incidents"][0]["findings"].append("f99")
+    report["incidents"][0]["headline"] = "f99"
+    list_incidents(report)[0].update(steps_of="f99", now=["Open a ticket."], actions=["Open a ticket."])
+    assert "Attach the counters." in summarize(report)
+
+
+@pytest.mark.parametrize(("of_shown", "of_other"), [("f98", "f99"), ("f99", "f98")])
+def test_the_finding_of_a_users_rule_is_taken_from_the_incident_whose_details_are_shown(of_shown, of_other):
+    report = copy.deepcopy(sample_report(TRIO))
+    for finding_id in ("f98", "f99"):
+        add_users_finding(report, finding_id, "The node was cut off.", "Open a ticket.")
+    report["incidents"][0]["findings"].append(of_shown)
+    report["incidents"][1]["findings"].append(of_other)
+    printed = fold(summarize(report))
+    assert f"The details below are for {report['incidents'][0]['id']}." in printed
+    assert f"[{of_shown} SIT001] The rule matched twice." in printed
+
+
 def test_a_stop_that_is_no_planned_work_is_shown_with_the_changes_before_it():
     report = copy.deepcopy(sample_report(SAMPLES / "lab/healthy/drbd_nfs_2_move/files-logs.tar.xz"))
     report["postmortem"]["planned"][0]["is_move"] = False
