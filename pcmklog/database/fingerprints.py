@@ -14,13 +14,15 @@ from pcmklog.database.rawtext import PAGE
 MARKS = ("schema", "reading", "deriving")
 """The fingerprints that every saved database has; later ones also have `findings` and `code`."""
 # Whatever is not listed counts as part of reading, so a new module can only cause needless work, never a stale table.
-# The rules with their engine, the timeline, and the wording of the titles that are saved.
+# The rules with their engine, the timeline, and the report, which words the titles that are saved.
 JUDGING = frozenset(
     [
         "database/internal_errors.py",
         "detectors",
         "incidents",
-        "report/narrative",
+        "ingest/origins.py",
+        "privacy",
+        "report",
         "rule.py",
         "rules",
         "timeline",
@@ -38,12 +40,9 @@ AFTERWARDS = JUDGING | frozenset(
         "database/layout.py",
         "database/saved.py",
         "database/views",
-        "ingest/origins.py",
         "notebook.py",
         "pipeline.py",
-        "privacy",
         "query",
-        "report",
     ]
 )
 # What derives the tables from the raw events.
@@ -96,7 +95,6 @@ def _hash_parts() -> dict[str, bytes]:
     """Hash the top-level modules and folders; of those that serve several stages, what they contain."""
     top = {entry.name: entry for entry in files("pcmklog").iterdir()}
     own = {f"{name}/{entry.name}": entry for name in MIXED for entry in top.pop(name).iterdir()}
-    own["report/narrative"] = top["report"].joinpath("narrative")
     return {name: _content(entry) for name, entry in sorted((top | own).items())}
 
 
