@@ -148,7 +148,9 @@ def build_timeline(
     heavy = _heavy(wanted)
     chosen = store.connection.table("entry").filter(inside)
     shown = chosen if heavy is None else chosen.filter(heavy)
-    rows = shown.query("shown", files("pcmklog.database").joinpath("sql", "runs.sql").read_text("utf-8")).fetchall()
+    runs = shown.query("shown", files("pcmklog.database").joinpath("sql", "runs.sql").read_text("utf-8"))
+    assert runs is not None
+    rows = runs.fetchall()
     timeless = store.one("select count(*) as n from event where ts is null and node is not null")
     assert timeless is not None
     changes = {row.id: (row.edits, row.author) for row in store.rows(EDITS)}

@@ -122,7 +122,8 @@ def _may_peer_have_died(store: Store, fall: DatedEvent) -> bool:
         return False
     # If another link carries the traffic, the peer's Corosync has no reason to log anything afterwards.
     for dead in list_links_left_down(store):
-        if (dead.link, dead.nodes) == (fall.fields.get("link"), {fall.node, peer}) and dead.since <= ts:
+        is_same_link = dead.link == fall.fields.get("link") and dead.nodes == frozenset({fall.node, peer})
+        if is_same_link and dead.since <= ts:
             return False
     run = find_run_at(store, peer, MESSAGING, ts + ROUNDING_S)
     was_running_before = run is not None and coalesce(run.began, -inf) < ts - ROUNDING_S

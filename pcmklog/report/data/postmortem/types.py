@@ -1,7 +1,7 @@
 """The shape of the key `postmortem`.  Every text in it is a finished sentence, with times in the display zone."""
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Final, Literal, NotRequired, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict, get_args
 
 from pcmklog.incidents.impact.stops import WorkOutcome
 from pcmklog.report.chart.types import Chart
@@ -9,10 +9,11 @@ from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative
 from pcmklog.report.sequences.types import Waterfall
 
-PARTS: Final = (
+Part = Literal[
     "impact", "trigger", "failure", "cause", "grounds", "suspects", "evidence", "key_lines", "nearby", "worse",
     "reactions", "related", "ruled_out", "state", "done", "remarks",
-)  # fmt: skip
+]  # fmt: skip
+PARTS: tuple[Part, ...] = get_args(Part)
 """The keys of an incident that are lists of entries, in the order of reading."""
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
