@@ -18,8 +18,7 @@ from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.model import DatedEvent
 from pcmklog.parsers.daemons import get_family
 from pcmklog.state.membership.deciding_votes import list_deciding_votes
-from pcmklog.state.membership.member_losses import PlannedStops, list_unexpected_losses
-from pcmklog.state.membership.members import map_node_ids
+from pcmklog.state.membership.member_losses import list_unexpected_losses, read_planned_stops
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.nodes.run_index import RunIndex, find_last_run
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, read_runs
@@ -95,7 +94,7 @@ def _is_first_report_of_pacemaker(event: DatedEvent) -> bool:
 
 def _explain_loss(store: Store, loss: QuorumLoss) -> QuorumLoss:
     """Return a loss with the planned work that led to it, if any."""
-    stops, is_unexpected = _read_planned_stops(store), _follows_failure(store, loss)
+    stops, is_unexpected = read_planned_stops(store), _follows_failure(store, loss)
     regained = loss.regained.ts if loss.regained else inf
     stop_times = stops.times.get(loss.node, ())
     is_stopping = any(loss.ts - SAME_MOMENT_S <= ts <= loss.ts + SHUTDOWN_S and ts < regained for ts in stop_times)
@@ -105,11 +104,6 @@ def _explain_loss(store: Store, loss: QuorumLoss) -> QuorumLoss:
         is_of_shutdown=is_stopping and (not is_unexpected or _has_pacemaker_stopped(store, loss)),
         is_of_new_member=_waits_for_new_member(store, loss, regained),
     )
-
-
-@once
-def _read_planned_stops(store: Store) -> PlannedStops:
-    return PlannedStops(store, map_node_ids(store))
 
 
 def _follows_failure(store: Store, loss: QuorumLoss) -> bool:

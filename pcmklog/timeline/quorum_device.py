@@ -7,7 +7,7 @@ from pcmklog.common.windows import DYING_S, ROUNDING_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import DatedEvent, Event
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.membership.member_losses import PlannedStops
+from pcmklog.state.membership.member_losses import PlannedStops, read_planned_stops
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.store import Store, once
@@ -34,7 +34,7 @@ def _list_losses(store: Store) -> Iterator[Entry]:
     complaints = [event for event in store.dated_events(*LOSS_KINDS, "unit.main_exited") if _reports_loss(event)]
     if not complaints:
         return
-    stops = PlannedStops(store, map_node_ids(store))
+    stops = read_planned_stops(store)
     errors = TimeIndex(
         event for event in store.events("qdevice.failed", "qdisk.heuristic_failed") if event.daemon in DAEMONS
     )

@@ -28,8 +28,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.model import DatedEvent, Finding
 from pcmklog.rule import rule
 from pcmklog.state.disruptions import split_episodes
-from pcmklog.state.membership.member_losses import PlannedStops
-from pcmklog.state.membership.members import map_node_ids
+from pcmklog.state.membership.member_losses import PlannedStops, read_planned_stops
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
@@ -55,7 +54,7 @@ from life where role in ('messaging', 'mcp') group by node
 )
 def ipc_failure(store: Store) -> Iterator[Finding]:
     """Report failures to send messages through Corosync, by node, except around its crashes and stops."""
-    stops = PlannedStops(store, map_node_ids(store))
+    stops = read_planned_stops(store)
     told = store.dated_events("cpg.send_failed", "cpg.overloaded", *EVICTED)
     said = [event for event in told if event.level not in ("debug", "trace", "info")]
     ends = {row.node: row for row in store.rows(ENDS)} if said else {}
