@@ -517,12 +517,17 @@ class RunTracker:
         if not role:
             return None
         run = self.current.get(role)
-        if run is not None and (pid is None or run.pid is None or run.pid == pid):
+        is_same_pid = run is not None and (pid is None or run.pid is None or run.pid == pid)
+        if run is not None and is_same_pid and not self._was_ended_by_boot(run):
             return run if run.is_open else None
         for old in reversed(self.runs[self.first_of_boot :]):
             if old.role == role and old.pid == pid:
                 return old if old.how in ("running", "lost") else None
         return self._begin_unforked(event, child, role, pid)
+
+    def _was_ended_by_boot(self, run: DaemonRun) -> bool:
+        """Return whether a run lasted until the latest boot, after which another process can have its PID."""
+        return any(run.events.get("ended") == boot.id for boot, _, _ in self.boots[-1:])
 
     def _child_exited(self, event: DatedEvent) -> None:
         if (run := self._find_ending_child(event)) is not None:
