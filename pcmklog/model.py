@@ -7,7 +7,7 @@ itself wrote.
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import IO, Any, NamedTuple, Protocol
+from typing import IO, Any, Literal, NamedTuple, Protocol
 
 
 class PcmklogError(Exception):
@@ -379,6 +379,8 @@ Section = dict[str, Any]
 STATUS_FORMAT = "status output"
 UNKNOWN_FORMAT = "The format of this file was not recognised."
 """The format of a source that has the output of commands and no log lines."""
+WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
+"""How a piece of planned work ended."""
 SEVERITIES = ("info", "warning", "error", "critical")
 GRAVE = frozenset({"error", "critical"})
 """The severities that fail a command and lead a report."""

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.catalogue import fill_entry
-from pcmklog.incidents.causes.suspects.ordering.host import list_obstacles
+from pcmklog.incidents.causes.suspects.ordering.host import choose_role, list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding
 from pcmklog.pipeline import examine
@@ -114,7 +114,7 @@ def judge(store):
     assert not subject.software.has_own_log
     obstacles = [*list_obstacles(store, Setup(store).cib, subject, [])]
     assert not any("<" in fill_entry(found.entry, "text", {"node": "node1", **found.values}) for found in obstacles)
-    return ", ".join(f"{found.role} {found.fix or found.entry}" for found in obstacles)
+    return ", ".join(f"{choose_role(found)} {found.fix or found.entry}" for found in obstacles)
 
 
 @pytest.mark.parametrize("name", CASES)

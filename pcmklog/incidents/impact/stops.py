@@ -16,7 +16,7 @@ from pcmklog.incidents.claims.concluded import is_misstep
 from pcmklog.incidents.incident import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.model import Line
+from pcmklog.model import Line, WorkOutcome
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.procedures.model import STEP_REACTION_S, Work
@@ -26,7 +26,6 @@ from pcmklog.state.resources.tables import Outage, group_by_service, index_servi
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Store
 
-WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
 Occasion = Literal["unplanned", "planned", "other"]
 """Whether an outage belongs to an incident, to planned work, or to neither."""
 

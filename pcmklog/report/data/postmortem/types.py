@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict, get_args
 
-from pcmklog.incidents.impact.stops import WorkOutcome
+from pcmklog.model import WorkOutcome
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.data.step_table.types import StepTable
 from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative

@@ -46,10 +46,10 @@ def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
         claim = Concluded(kind=obstacle.entry, values=tuple(values.items()), **support)
         fix = make_remedy(obstacle.fix or obstacle.entry, about, values)
         test = replace(fix, step=get_entry(obstacle.entry).test or fix.step, prevention="")
-        yield Suspect(Ruling(_choose_role(obstacle)), [claim], fix=[fix], test=[test])
+        yield Suspect(Ruling(choose_role(obstacle)), [claim], fix=[fix], test=[test])
 
 
-def _choose_role(obstacle: Obstacle) -> Role:
+def choose_role(obstacle: Obstacle) -> Role:
     """Return the role of an obstacle.  Two signs prove it, and one sign makes it a possible cause."""
     count = sum(obstacle.signs.values())
     if count > 1:
