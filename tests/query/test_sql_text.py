@@ -107,6 +107,22 @@ def test_a_filter_sees_no_secret(store):
     assert counts == [[(0,)], [(2,)]]
 
 
+@pytest.mark.parametrize(
+    "question",
+    [
+        "from log a, (select count(*) from LOG) where a.time <= '2026-11-02 10:15:01+00'",
+        "from log a, (select count(*) from query_table('log')) where a.time <= '2026-11-02 10:15:01+00'",
+        "from (select timestamptz '2030-01-01' t) asof join log on t >= time where time <= '2026-11-02 10:15:01+00'",
+        "from log positional join (select 1) where time > '2026-11-02 10:15:08+00'",
+        "select 1 from (select timestamptz '2030-01-01' as time) semi join log on line = 1 where time > '2029-01-01'",
+        "from log tablesample reservoir(2 rows) repeatable (1) where time < '2026-11-02 10:15:01+00'",
+    ],
+    ids=["upper case", "table function", "asof join", "positional join", "semi join", "sample"],
+)
+def test_a_time_limit_omits_no_line_that_affects_the_answer(store, question):
+    assert ask(BundleSession(store, Redactor(store).texts), question) == ask_with_all_text(store, question)
+
+
 def test_a_range_without_lines_has_no_rows(store):
     assert ask(BundleSession(store, None), "select node, file from log where time < '2001-01-01'") == []
 

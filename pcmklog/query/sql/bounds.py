@@ -46,26 +46,42 @@ class TimeLimit(NamedTuple):
     is_lower: bool
 
 
-def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node, table: str = "log") -> tuple[float, float]:
-    """Return the time range, in seconds since 1970, to which a query's conditions restrict the rows of `table`."""
+def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node) -> tuple[float, float]:
+    """Return the time range, in seconds since 1970, to which a query's conditions restrict the rows of `log`."""
+    nodes = [*list_nodes(tree)]
+    if not _can_omit_rows(nodes):
+        return ALL
     try:
-        if sum(node.get("table_name") == table for node in list_nodes(tree)) != 1:
-            return ALL
-        for node in list_nodes(tree):
-            if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _find_table(node, table)):
+        for node in nodes:
+            if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _find_log_and_partner(node)):
                 return _evaluate_limits(opened, tree, node, *found)
     except duckdb.Error, KeyError, TypeError:  # a limit cannot be evaluated apart from the rest of the query
         return ALL
     return ALL
 
 
-def _find_table(select: Node, table: str) -> tuple[str, Node | None] | None:
-    """Return the alias of a table that a SELECT reads directly, and the other side of its join, if any."""
+def _can_omit_rows(nodes: list[Node]) -> bool:
+    """Return whether the rows of `log` that fail one WHERE clause can be left out for the whole query.
+
+    A second use of the table would need those rows, a table function can hide such a use, and a sample is drawn from
+    all rows.
+    """
+    reads_once = sum(str(node.get("table_name")).lower() == views.LOG for node in nodes) == 1
+    return reads_once and not any(node.get("type") == "TABLE_FUNCTION" or node.get("sample") for node in nodes)
+
+
+def _find_log_and_partner(select: Node) -> tuple[str, Node | None] | None:
+    """Return the alias of `log` if a SELECT reads it directly, and the other side of its join, if any."""
     source = select["from_table"]
-    sides = [source["left"], source["right"]] if source["type"] == "JOIN" else [source]
-    for index, side in enumerate(sides):
-        if side["type"] == "BASE_TABLE" and side["table_name"] == table:
-            return side["alias"] or table, sides[1 - index] if len(sides) == 2 else None
+    if source["type"] != "JOIN":
+        return (alias, None) if (alias := _find_log(source)) else None
+    # In an ASOF or POSITIONAL join, an omitted row changes which other rows are paired.  After a SEMI or ANTI join,
+    # `time` is a column of the left side.  The rows that an outer join adds have no time, so they fail every limit.
+    if source["ref_type"] not in ("REGULAR", "CROSS") or source["join_type"] not in ("INNER", "LEFT", "RIGHT"):
+        return None
+    for side, partner in ((source["left"], source["right"]), (source["right"], source["left"])):
+        if side["type"] == "BASE_TABLE" and (alias := _find_log(side)):
+            return alias, partner
     return None
 
 
@@ -142,8 +158,7 @@ def infer_text_patterns(tree: Node) -> list[str]:
     The query must have no views or macros of the user, which its syntax tree does not show.
     """
     nodes = [*list_nodes(tree)]
-    reads_once = sum(str(node.get("table_name")).lower() == views.LOG for node in nodes) == 1
-    if not reads_once or any(node.get("type") == "TABLE_FUNCTION" or node.get("sample") for node in nodes):
+    if not _can_omit_rows(nodes):
         return []
     for node in nodes:
         if node.get("type") == "SELECT_NODE" and node["where_clause"] and (alias := _find_log(node["from_table"])):
