@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.pipeline import examine
+from pcmklog.state.membership.member_losses import read_planned_stops
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.presence import find_node_states
@@ -78,6 +79,14 @@ def test_a_shutdown_in_a_gap_is_no_crash(tmp_path):
     done = examine([bundle(tmp_path, files)], select=["ORD109"])
     assert done.findings == []
     assert [(one.node, one.kind) for one in read_absences(done.store)] == [("node1", "shutdown")]
+
+
+def test_a_node_without_a_known_id_is_credited_with_its_shutdown(tmp_path):
+    files = {
+        "node1/messages": text([log(103, "corosync[40]", " [CFG   ] Node 7 was shut down by sysadmin")]),
+        "node1/corosync.conf": "nodelist {\n node {\n  name: node1\n  ring0_addr: 192.0.2.1\n }\n}\n",
+    }
+    assert [*read_planned_stops(loaded(tmp_path, files)).times] == ["node1"]
 
 
 def test_a_pacemakerd_that_ends_with_a_boot_went_down_with_its_machine(tmp_path):

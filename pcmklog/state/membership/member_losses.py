@@ -21,7 +21,7 @@ from pcmklog.database.rows import get_first_field, group_rows, make_row, sort_ro
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.membership.heartbeat import find_ping_nodes
-from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
+from pcmklog.state.membership.members import NAMELESS, map_member_names, map_node_ids, resolve_node_ids
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.returns import MEMBERSHIP_KINDS, STATE_KINDS, name_member, read_returns
 from pcmklog.state.nodes.run_index import index_messaging_runs, index_starts, list_started_runs
@@ -302,15 +302,17 @@ def is_completed_shutdown(event: Event) -> bool:
 class PlannedStops:
     """When nodes were stopped on purpose, by their own logs and those of their peers."""
 
-    def __init__(self, store: Store, known: dict[str, str]) -> None:
+    def __init__(self, store: Store) -> None:
+        known = map_node_ids(store)
         self.times: dict[str, list[float]] = defaultdict(list)
         for row in store.rows(STOPS):
             self.times[row.node].append(row.ts)
         for event in store.events("corosync.stopped_by_admin"):
             if event.ts is not None:
                 nodeid = event.fields.get("nodeid", "")
-                other = nodeid and event.node in known.values()  # who logs it has another id
-                self.times[known.get(nodeid, f"node {nodeid}" if other else event.node or "")].append(event.ts)
+                # An unknown ID is that of the node which logs the line, unless that node is known to have another ID.
+                is_of_peer = nodeid and event.node in known.values()
+                self.times[known.get(nodeid, f"node {nodeid}" if is_of_peer else event.node or "")].append(event.ts)
         for event in store.events("heartbeat.peer_stopping"):
             if event.ts is not None:
                 self.times[event.fields.get("node", "")].append(event.ts)
@@ -332,7 +334,7 @@ class PlannedStops:
 @once
 def read_planned_stops(store: Store) -> PlannedStops:
     """Return when the nodes were stopped on purpose."""
-    return PlannedStops(store, map_member_names(store))
+    return PlannedStops(store)
 
 
 @dataclass
