@@ -110,8 +110,8 @@ def test_a_filter_sees_no_secret(store):
 @pytest.mark.parametrize(
     "question",
     [
-        "from log a, (select count(*) from LOG) where a.time <= '2026-11-02 10:15:01+00'",
-        "from log a, (select count(*) from query_table('log')) where a.time <= '2026-11-02 10:15:01+00'",
+        "select (select count(*) from LOG) from log where time <= '2026-11-02 10:15:01+00'",
+        "select (select count(*) from query_table('log')) from log where time <= '2026-11-02 10:15:01+00'",
         "from (select timestamptz '2030-01-01' t) asof join log on t >= time where time <= '2026-11-02 10:15:01+00'",
         "from log positional join (select 1) where time > '2026-11-02 10:15:08+00'",
         "select 1 from (select timestamptz '2030-01-01' as time) semi join log on line = 1 where time > '2029-01-01'",
