@@ -4,10 +4,19 @@ The input is the ranked lists of `pcmklog evidence`, whose entries are called le
 the failure are left out. These attributes say how a lead is connected with the failure:
 
 - `relations` are the names that a lead of any list shares with the failure, such as a resource or a path in the error.
+  A relation's `kind` is "failed" for the name of what failed, "needed" for something that it depends on, "error" for a
+  path or address in the error, "word" for a mere word of the error, and "topic" for the same field (see `lead.py`).
 - `change.link.kind` says why a changed object matters. It is "error" for a file that the error mentions, "subsystem"
   for a change that is only in the same area, such as the network, and "none" for a change that is only recent.
 - `change.is_linked` is true if that link is a shared object, and not just a shared area or class of errors.
 - `change.strength` is "strong" if the link is direct and scores highly (see `changes/ranking.py`).
+
+The `Comparison` has what is already known about the failure at the time `at`:
+
+- `failed` is the operation, startup or join that failed, and `success` is when it last worked.  Both can be None.
+- `last_lines` are the last messages of the failing program, which the report shows anyway.
+- `versions` and `other_values` are the packages and logged values that differ from a run that worked.
+- `starting_units` are systemd units that were still starting.
 """
 
 from collections.abc import Container, Iterator, Sequence
@@ -117,7 +126,7 @@ def _list_new_lines(leads: Leads, comparison: Comparison) -> Iterator[LogLine]:
         if len({history.node for history in earlier}) > 1:  # several nodes logged it while all was well
             continue
         if _shares_name(lead, comparison):
-            is_relevant = _is_of_failure(lead, line, comparison)
+            is_relevant = _adds_information(lead, line, comparison)
         else:
             is_relevant = _coincides(line, leads, comparison)
         if is_relevant:
@@ -148,8 +157,11 @@ def _is_effect(line: LogLine, comparison: Comparison) -> bool:
     return line.ts > comparison.at + ROUNDING_S
 
 
-def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
-    """Return whether a line that shares a name with the failure adds to it, rather than being of an earlier run."""
+def _adds_information(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
+    """Return whether a line that shares a name with the failure is worth showing.
+
+    It is not if it belongs to an earlier run, or if the report already shows the last lines of the same run.
+    """
     failed, success = comparison.failed, comparison.success
     names_failed_object = any(relation.kind == "failed" for relation in lead.relations)
     if AGENT.fullmatch(line.program):
@@ -159,6 +171,7 @@ def _is_of_failure(lead: Lead, line: LogLine, comparison: Comparison) -> bool:
         is_covered_by_last_lines = names_failed_object and is_in_run and bool(comparison.last_lines)
         return not is_covered_by_last_lines
     if failed and failed.kind == "operation" and line.node != failed.node:
+        # The operation did not run on this node, so the name alone is not enough.  The line must report a problem.
         return isinstance(lead.subject, NewLine) and lead.subject.is_trouble
     precedes_success = success is not None and success.node == line.node and line.ts < success.at
     return not precedes_success

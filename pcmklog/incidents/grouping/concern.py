@@ -1,4 +1,8 @@
-"""Decide which entries of an incident's period concern the incident, and which ones only happened at the same time."""
+"""Decide which entries of an incident's period concern the incident, and which ones only happened at the same time.
+
+If the diagnosis has not found the change with which the fault began (`has_originating_change`), the timeline keeps more
+entries, because the reader may recognise one of them as that change.
+"""
 
 from collections.abc import Iterable, Iterator
 from math import inf
@@ -27,6 +31,8 @@ class Concern:
     def __init__(self, store: Store, report: IncidentReport, cited: Iterable[CitedEvent]) -> None:
         self._report, self._aliases = report, _map_aliases(store)
         findings = (*report.findings, *(claim.finding for claim in report.related))
+        # These are the outages as the grouping found them, then as the causes date them, for resources and for whole
+        # services.  The three differ in their times and names, and an entry may match any of them.
         outages = (*report.incident.outages, *report.resource_outages, *(claim.outage for claim in report.outages))
         self._failed = _add_tied(store, (name for finding in findings for name in finding.resources))
         self._affected = self._failed | _add_tied(store, (outage.resource for outage in outages))
@@ -44,8 +50,8 @@ class Concern:
         subject = load_kinds()[entry.kind].subject
         if entry.is_fencing or entry.kind in OF_WHOLE_CLUSTER or not self._proofs.isdisjoint(entry.proofs):
             return True
-        may_be_answer = entry.kind == "service-started" and not self._report.has_originating_change
-        if may_be_answer and self._includes_node(entry.node):  # a new service can overload the node, or take a port
+        may_be_cause = entry.kind == "service-started" and not self._report.has_originating_change
+        if may_be_cause and self._includes_node(entry.node):  # a new service can overload the node, or take a port
             return True
         if subject == "service":
             names = {strip_instance(entry.details.resource), entry.details.service} - {""}
@@ -54,7 +60,8 @@ class Concern:
             return self._includes_change(entry)
         if entry.kind in STEPS_TOWARDS_FENCING:
             return self._includes_node(entry.details.peer)
-        return self._report.grade != "cause" or any(map(self._includes_node, (entry.node, *entry.details.nodes)))
+        is_cause_known = self._report.grade == "cause"  # until then, an event on any node may explain the failure
+        return not is_cause_known or any(map(self._includes_node, (entry.node, *entry.details.nodes)))
 
     def _select_resources(self, entry: Entry) -> set[str]:
         """Return the resources that matter at the time of an entry.
@@ -69,7 +76,7 @@ class Concern:
         resources = {resource for word in words for resource in self._aliases.get(word, ())}
         if resources and is_command_of_kind(command, "clears_failures"):
             return not self._select_resources(entry).isdisjoint(resources)
-        if not self._report.has_originating_change:  # any other change may be the answer
+        if not self._report.has_originating_change:  # any other change may be the cause
             return True
         if resources:
             return not self._affected.isdisjoint(resources)
@@ -77,8 +84,9 @@ class Concern:
         return not is_local or any(map(self._includes_node, (entry.node, *words)))
 
     def _includes_node(self, node: str | None) -> bool:
-        """Return whether a node is affected.  Every node takes part in a fault that is not that of a resource."""
-        return node is None or node in self._nodes or not self._report.root.resources
+        """Return whether a node is affected.  None stands for an entry without a node."""
+        affects_all_nodes = not self._report.root.resources  # only the fault of a resource is limited to some nodes
+        return node is None or node in self._nodes or affects_all_nodes
 
 
 def _add_tied(store: Store, resources: Iterable[str]) -> set[str]:
@@ -96,6 +104,8 @@ def _map_families(store: Store) -> dict[str, set[str]]:
     if cib:
         pairs += ((name, unit) for name in cib.resources for unit in cib.units(name))
         pairs += ((name, min(tied)) for name, tied in map_tied(cib).items())
+    # All members of a family share one set object.  To merge two families, the larger set is extended in place, so only
+    # the members of the smaller set have to be pointed to it.
     for pair in pairs:
         larger, smaller = sorted((families.setdefault(name, {name}) for name in pair), key=len, reverse=True)
         if larger is not smaller:

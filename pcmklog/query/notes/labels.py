@@ -14,6 +14,8 @@ from pcmklog.parsers.software.spelling import count_edits
 from pcmklog.query.notes.entry_keys import BARE_KEY
 from pcmklog.report.notes.anchors import is_anchor
 
+# ---------------------------------------------------------------------- labels and their fields
+
 LABELS = {
     "author": "author", "byline": "byline",
     "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
@@ -26,23 +28,35 @@ PART_LABELS = {
     "title": "title", "question": "question", "final state": "state", "still at risk": "risks",
     "open questions": "doubts", "open question": "doubts",
 }  # fmt: skip
-"""Stored notes may have these words within a value, so they are labels only where no value can continue."""
-PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  # these can have paragraphs and lists
-HEADER = ("author", "byline", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
+"""Stored notes may have these words within a value, so they are labels only where they cannot continue a value.
+
+For example, `question: ...` in lower case directly below a line of `Cause:` is a wrapped line of that cause.
+"""
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 ZONE_LABELS = ("time zone", "timezone")  # these too
-TIMELINE_EDITS = ("hidden_entries", "reworded_entries", "kept_entries")
 WITHHELD = "withheld"  # the label of text that got a warning, and that only an engineer sees
+MODEL_AUTHOR = "a language model"  # how the first `Author` of a model's notes begins
+
+# ---------------------------------------------------------------------- kinds of fields
+
+HEADER = ("author", "byline", "case", "zone")  # the fields that are about the notes, and not part of a conclusion
+PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  # these can have paragraphs and lists
+STEPS = ("now", "fix", "prevention", "actions")  # these are instructions, and can have commands
+TIMELINE_EDITS = ("hidden_entries", "reworded_entries", "kept_entries")
+ONE_LINE = ("author", "evidence", "timeline", *TIMELINE_EDITS)  # each value of these is one line
 PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry", "kept_entries": "Keep entry"}  # not for customers
-ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
+
+# ---------------------------------------------------------------------- the syntax of a line
+
 BULLET = compile_lazily(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = compile_lazily(
     r"(?P<bold>[*_]{0,3})(?P<name>(?i:still at risk)|[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)"
     r"(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"
 )
 HEADING = compile_lazily(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
-INCIDENT_LEVEL = 2
-MODEL_AUTHOR = "a language model"  # how the first `Author` of a model's notes begins
+INCIDENT_LEVEL = 2  # a bare anchor such as `i1` counts as the heading `## i1`
+
+# ---------------------------------------------------------------------- slips
 
 HIDE, REWORD, REJECTED = "hide entry", "reword entry", "rejected"
 EDIT_VERBS = {"hide": HIDE, "hidden": HIDE, "reword": REWORD, "reworded": REWORD}
@@ -61,12 +75,15 @@ OTHER_FORMS = {
 SENTENCE_OPENERS = ("now", "note")  # without a colon, these are ordinary words
 MAX_SHORT_LABEL = 4  # letters
 
-# The first words of a line, if they could be a label.  They are followed by a colon, by another separator (`Cause -`,
-# `Cause =`), by the end of the line or of emphasis (`**Cause**`), or by a citation or time (`Hide n1/messages:7`).
+# The first words of a line, if they could be a label, and the rest of the line.
 OPENING = compile_lazily(
     r"[*_`]*(?P<words>[A-Za-z][A-Za-z _-]{1,30}?)"
-    rf"(?:[*_`]* *(?P<colon>[:\uff1a])(?!//)(?:[*_`]+(?!\S))?|[*_`]*(?: *[;=]| +[-\u2013\u2014](?= )|$)|[*_`]+(?= )"
-    rf"|[,.]?(?= +(?:`?{BARE_KEY}|\d\d?:\d\d)))\s*(?P<value>.*)"
+    r"(?:"  # The words are followed by one of these:
+    r"[*_`]* *(?P<colon>[:\uff1a])(?!//)(?:[*_`]+(?!\S))?"  # a colon, as in `**Cause:**`, but not that of a URL
+    r"|[*_`]*(?: *[;=]| +[-\u2013\u2014](?= )|$)"  # a separator, as in `Cause =` or `Cause -`, or the end of the line
+    r"|[*_`]+(?= )"  # the end of emphasis, as in `**Cause** The switch failed.`
+    rf"|[,.]?(?= +(?:`?{BARE_KEY}|\d\d?:\d\d))"  # a citation or a time, as in `Hide n1/messages:7`
+    r")\s*(?P<value>.*)"
 )
 # A label that runs straight into its sentence: `Rejected because ...` or `Cause The switch failed.`
 SENTENCE_AFTER_LABEL = compile_lazily(
@@ -78,7 +95,7 @@ SENTENCE_AFTER_LABEL = compile_lazily(
 def split_label(line: str) -> tuple[str, str]:
     """Return the word before a colon in lower case, and the rest without the end of its emphasis."""
     if heading := HEADING.fullmatch(line):
-        line = heading["title"] + ":" * (not re.search("[:\uff1a]", line))
+        line = heading["title"] if re.search("[:\uff1a]", line) else f"{heading['title']}:"  # `## Cause` is `Cause:`
     line = line[bullet.end() :] if (bullet := BULLET.match(line)) else line
     if not (found := LABEL.match(line)):
         return "", line
@@ -92,7 +109,7 @@ def split_heading(line: str) -> tuple[int, str]:
     if heading := HEADING.fullmatch(line):
         return int(heading["level"] or len(heading["marks"])), heading["title"].strip("#*_` ")
     title = line.strip("*_: ")
-    return INCIDENT_LEVEL * is_anchor(title), title
+    return (INCIDENT_LEVEL if is_anchor(title) else 0), title
 
 
 class Slip(NamedTuple):
@@ -129,7 +146,10 @@ def read_slip(line: str) -> Slip | None:
 
 
 def _read_edit(name: str, opening: re.Match[str]) -> Slip | None:
-    """Read a variant of `Hide entry` or `Reword entry`.  The key of an entry after it confirms the meaning."""
+    """Read a variant of `Hide entry` or `Reword entry`.  The key of an entry after it confirms the meaning.
+
+    `name` has the opening words in lower case without spaces.  The certain variants are tried before the doubtful ones.
+    """
     value, has_colon = opening["value"], bool(opening["colon"])
     has_key = bool(re.match(rf"`?{BARE_KEY}", value))
     for verb, label in EDIT_VERBS.items():
@@ -141,11 +161,11 @@ def _read_edit(name: str, opening: re.Match[str]) -> Slip | None:
             return Slip(label, value, is_certain=True)
     for verb, label in EDIT_VERBS.items():
         is_misspelled = count_edits(name, verb) <= 1 or count_edits(name, f"{verb}entry") <= 2
-        if has_key and is_misspelled:
+        if has_key and is_misspelled:  # `Hid n1/messages:7`
             return Slip(label, value, is_certain=False)
     for verb, label in SIMILAR_VERBS.items():
         is_about_entry = name in (f"{verb}entry", f"{verb}entries") or (name == verb and has_colon)
-        if has_key and is_about_entry:
+        if has_key and is_about_entry:  # `Delete entry n1/messages:7` or `Delete: n1/messages:7`
             return Slip(label, value, is_certain=False)
     return None
 

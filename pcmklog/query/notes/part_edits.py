@@ -81,29 +81,39 @@ def _read_string(written: str) -> str:
     return str(json.loads(written, strict=False)).encode(errors="replace").decode()
 
 
-def check_edits(report: Report, written: list[PartEdit], clean: Redactor | None) -> Report:
-    """Return a masked report with a warning for each edit that matches nothing.  `written` are the unmasked edits."""
+def check_edits(report: Report, written: list[PartEdit], redactor: Redactor | None) -> Report:
+    """Return a masked report in which the edits are ready to apply, with a warning for each edit that cannot apply.
+
+    The `redactor` has masked the edits together with the rest of the report, and `written` are the unmasked edits.
+    Two things are restored from them: a key that matches the masked post-mortem, and a text that the author marked with
+    `(no password)`.  The secrets that are known from the bundle stay hidden even in such a text.
+
+    A *unit* is a part of the post-mortem that can be edited, such as a paragraph or a table row (see `units.py`).
+    """
     from pcmklog.report import use_report_zone  # noqa: PLC0415 - the documents are needed only with edits
     from pcmklog.report.editing.units import JOINT, Figure, build_units, spell_unit  # noqa: PLC0415
 
     with use_report_zone(report):
         units = {unit.key: unit for unit in build_units(report).walk()}
-    charts = tuple(key + JOINT for key, unit in units.items() if isinstance(unit.part, Figure))
+    # The parts of a chart have keys such as `Chart > Caption`.  They are not units, so their keys cannot be checked.
+    chart_prefixes = tuple(key + JOINT for key, unit in units.items() if isinstance(unit.part, Figure))
     notes = report["case_notes"]
     edits, warnings = [], [*notes["warnings"]]
     for masked, original in zip(notes["edits"], written, strict=True):
         edit = masked.copy()
         if original["key"] in units:  # the masked document has these words, so they are no secret
             edit["key"] = original["key"]
-        if clean and edit.get("is_confirmed"):
-            edit["texts"] = [*map(clean.hide_known, original["texts"])]
+        if redactor and edit.get("is_confirmed"):
+            edit["texts"] = [*map(redactor.hide_known, original["texts"])]
         edits.append(edit)
         problem = ""
         if unit := units.get(edit["key"]):
-            expected = len(spell_unit(unit)) if edit["action"] == "replace" else max(len(spell_unit(unit)), 1)
+            expected = len(spell_unit(unit))  # one text for each cell of a row, and one for most other units
+            if edit["action"] != "replace":  # a chart or a whole list has no text, but one can be added next to it
+                expected = max(expected, 1)
             if edit["texts"] and len(edit["texts"]) != expected:
                 problem = f'The part "{edit["key"]}" takes {expected} texts, but the edit has {len(edit["texts"])}.'
-        elif not edit["key"].startswith(charts):
+        elif not edit["key"].startswith(chart_prefixes):
             problem = (
                 f'The post-mortem has no part "{edit["key"]}", so this edit has no effect. '
                 "Text that you removed or replaced may be back. Read the post-mortem before you send it."

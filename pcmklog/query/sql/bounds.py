@@ -36,7 +36,11 @@ Names = set[tuple[str, ...]]
 
 TEXT = "text"
 PLAIN_SOURCES = frozenset({"BASE_TABLE", "JOIN", "SUBQUERY", "EMPTY", "EXPRESSION_LIST"})
-"""Others take columns without naming them, as PIVOT and SUMMARIZE do, or a table by a string, as `query_table` does."""
+"""The kinds of FROM clause that `may_see_text` understands.
+
+Other kinds can hide a use of the text.  PIVOT and SUMMARIZE read columns without naming them, and `query_table('log')`
+names its table in a string.
+"""
 
 
 class TimeLimit(NamedTuple):
@@ -155,7 +159,7 @@ def list_nodes(tree: Any) -> Iterator[Node]:
 def infer_text_patterns(tree: Node) -> list[str]:
     """Return RE2 patterns that the text of each row of `log` matches, in any case, if the row affects the answer.
 
-    The query must have no views or macros of the user, which its syntax tree does not show.
+    The syntax tree does not show what a view or macro reads, so do not call this after the user has created one.
     """
     nodes = [*list_nodes(tree)]
     if not _can_omit_rows(nodes):
@@ -238,45 +242,54 @@ def _read_string(expression: Node) -> str | None:
 def may_see_text(tree: Node) -> bool:
     """Return False only if the answer to the query with this syntax tree does not depend on `log.text`.
 
-    The query must have no views or macros of the user, which its syntax tree does not show.
+    The syntax tree does not show what a view or macro reads, so do not call this after the user has created one.
     """
     nodes = [*list_nodes(tree)]
-    sources = [node[key] for node in nodes if "class" not in node for key in _list_source_keys(node)]
+    sources = [source for node in nodes if not _is_expression(node) for source in _list_sources(node)]
     if any(source["type"] not in PLAIN_SOURCES for source in sources):
         return True
     tables = [source for source in sources if source["type"] == "BASE_TABLE"]
     logs = [table for table in tables if table["table_name"].lower() == views.LOG]
     if not logs:
         return False
-    holders = [*logs, *(source for source in sources if source["type"] == "JOIN")]
-    if any(source.get("column_name_alias") for source in holders):
+    # A join can contain the log and have an alias, as in `(log cross join events) j`.
+    logs_and_joins = [*logs, *(source for source in sources if source["type"] == "JOIN")]
+    renames_columns = any(source.get("column_name_alias") for source in logs_and_joins)  # `from log t(a, b, c, d, e)`
+    if renames_columns:
         return True
-    rows = {views.LOG, *(source["alias"].lower() for source in holders if source.get("alias"))}
-    orders = [node["expression"] for node in nodes if "null_order" in node and _is_order_by_all(node["expression"])]
-    return any(_may_name_text(node, rows) for node in nodes if not any(node is order for order in orders))
+    table_names = {views.LOG, *(source["alias"].lower() for source in logs_and_joins if source.get("alias"))}
+    harmless_stars = {id(node["expression"]) for node in nodes if _is_order_by_all(node)}
+    return any(_may_name_text(node, table_names) for node in nodes if id(node) not in harmless_stars)
 
 
-def _list_source_keys(node: Node) -> Iterator[str]:
-    """Yield the keys under which a part of a query has what it reads."""
+def _is_expression(node: Node) -> bool:
+    return "class" in node
+
+
+def _list_sources(node: Node) -> Iterator[Node]:
+    """Yield the FROM clause of a SELECT, or both sides of a join."""
     if node.get("from_table"):
-        yield "from_table"
+        yield node["from_table"]
     if node.get("type") == "JOIN":
-        yield from ("left", "right")
+        yield from (node["left"], node["right"])
 
 
-def _is_order_by_all(expression: Node) -> bool:
-    """Return whether it is the ALL of ORDER BY, which stands for the selected columns only."""
+def _is_order_by_all(node: Node) -> bool:
+    """Return whether a node is `order by all`, which is parsed as a star but means only the selected columns."""
+    if "null_order" not in node:  # only the items of ORDER BY have this key
+        return False
+    expression = node["expression"]
     return expression["class"] == "STAR" and expression["columns"] and not expression.get("expr")
 
 
-def _may_name_text(node: Node, rows: set[str]) -> bool:
-    """Return whether a part of a query takes the text by name, among all columns, or in one of the `rows`."""
-    if node.get("class") == "COLUMN_REF":
+def _may_name_text(node: Node, table_names: set[str]) -> bool:
+    """Return whether a part of a query may use the text.  One of the `table_names` as a value is a whole row."""
+    if node.get("class") == "COLUMN_REF":  # `l.text`, or the whole row in `to_json(l)`
         names = [name.lower() for name in node["column_names"]]
-        return TEXT in names or names[-1] in rows
-    if node.get("class") in ("FUNCTION", "WINDOW"):  # in `text.upper()`, the column stands where a schema would
+        return TEXT in names or names[-1] in table_names
+    if node.get("class") in ("FUNCTION", "WINDOW"):  # in `text.upper()`, the column is parsed as a schema
         path = (node.get("catalog", ""), node.get("schema", ""), *node.get("qualified_name", {}).get("path", ())[:-1])
-        return any(name.lower() in {TEXT, *rows} for name in path)
-    if node.get("type") == "JOIN":
+        return any(name.lower() in {TEXT, *table_names} for name in path)
+    if node.get("type") == "JOIN":  # `natural join`, or `join ... using (text)`
         return node["ref_type"] == "NATURAL" or TEXT in (name.lower() for name in node.get("using_columns", ()))
-    return node.get("class") in ("STAR", "POSITIONAL_REFERENCE")
+    return node.get("class") in ("STAR", "POSITIONAL_REFERENCE")  # `*`, `columns(...)` or `#5`

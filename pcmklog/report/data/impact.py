@@ -10,7 +10,7 @@ from pcmklog.model import Evidence, Section
 from pcmklog.report.data.postmortem.types import Entry, make_entry
 from pcmklog.report.data.services import serialize_outage
 from pcmklog.report.narrative.clauses.claims import describe_claim
-from pcmklog.report.narrative.clauses.outages import MAX_NODES, describe_parts
+from pcmklog.report.narrative.clauses.outages import MAX_NODES, describe_time_spent
 from pcmklog.report.narrative.end_states import describe_end_states
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.left_down import DownService, Fate
@@ -53,7 +53,7 @@ def _list_impact(store: Store, reports: Sequence[IncidentReport]) -> list[Sectio
             row, waits = claim.outage, report.waits.get(claim.outage, [])
             names = {"incident": report.incident.id, "service": row.resource, "resources": [*row.resources]}
             with report.bind_day():
-                words = {"text": describe_claim(claim), "parts_text": describe_parts(row, waits)}
+                words = {"text": describe_claim(claim), "parts_text": describe_time_spent(row, waits)}
             rows.append((names | serialize_outage(row, waits) | words, waits, report))
     rows.sort(key=lambda found: (found[0]["up"] is not None, -(found[0]["seconds"] or 0.0)))
     del rows[MAX_ROWS:]

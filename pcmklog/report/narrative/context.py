@@ -16,7 +16,7 @@ from pcmklog.incidents.grouping.selection import Selection
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt, is_short_copy
 from pcmklog.model import Evidence, Finding
-from pcmklog.report.narrative.clauses.outages import carries
+from pcmklog.report.narrative.clauses.outages import is_role_within_group
 from pcmklog.report.narrative.types import Violation
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import list_ancestors, load_graph, says_why
@@ -66,7 +66,9 @@ class IncidentContext:
     def main_outages(self) -> list[ServiceDown]:
         """The outages that the fault led to, without a promoted role that only went along with its group."""
         claims = [claim for claim in self.report.main_outages if claim.is_of_fault]
-        return [claim for claim in claims if not any(carries(claim.outage, other.outage) for other in claims)]
+        return [
+            claim for claim in claims if not any(is_role_within_group(claim.outage, other.outage) for other in claims)
+        ]
 
     def is_still_down(self, outage: Outage) -> bool:
         """Return whether an outage is known to last until the end of the logs."""

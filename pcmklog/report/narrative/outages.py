@@ -16,7 +16,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act
-from pcmklog.report.narrative.clauses.outages import carries, group_alike
+from pcmklog.report.narrative.clauses.outages import group_alike, is_role_within_group
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import (
     count_seconds,
@@ -298,7 +298,8 @@ def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order
     for own in stops:
         for stop in (*own.planned, *own.others):
             rows = merge_outages(stop.outages)
-            yield from ((own.store, row, stop.order) for row in rows if not any(carries(row, one) for one in rows))
+            separate = (row for row in rows if not any(is_role_within_group(row, other) for other in rows))
+            yield from ((own.store, row, stop.order) for row in separate)
         yield from ((own.store, row, None) for rows in own.older for row in merge_outages(rows))
 
 

@@ -2,6 +2,8 @@
 
 A step's text consists of instructions, of commands on lines of their own, and of the cautions that rendering added.
 `summarize_step` keeps the instructions, and quotes a command only if that command is short and changes nothing.
+A step's `instructions_to_change` is the number of its instructions up to and including the first that changes
+something.  A summary always has that many, however long they are, so that it does not stop before the actual repair.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -44,7 +46,7 @@ def join_steps(steps: Sequence[AdviceStep]) -> AdviceStep:
         is_harmless=all(step.is_harmless or step.effect == "reads" for step in steps),
         goals=tuple(goal for step in steps for goal in step.goals),
         instructions=tuple(line for step in steps for line in step.instructions),
-        instructions_to_change=sum(len(step.instructions) for step in steps),
+        instructions_to_change=sum(len(step.instructions) for step in steps),  # a summary must omit none of the steps
     )
 
 
@@ -52,7 +54,8 @@ def prefix_step(sentence: str, step: AdviceStep) -> AdviceStep:
     """Return a step with a sentence before it."""
     if step.template:
         step = step._replace(template=f"{sentence} {step.template}")
-    effect = step.effect if step.text else "reads"
+    effect = step.effect if step.text else "reads"  # a step that was empty has no command that could change anything
+    # An inquiry is dropped once the fault is over, but the added warning or repair must still be shown.
     return step._replace(text=f"{sentence} {step.text}".rstrip(), effect=effect, is_inquiry=False)
 
 
@@ -66,6 +69,7 @@ def _make_standalone(step: AdviceStep) -> AdviceStep:
         if len(text) >= MIN_STEP_CHARS:
             break
         text = f"{text.rstrip('.:')}. {sentence}"
+    # The text is now one line without separate commands.  As a numbered step, it is not shortened again.
     return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=())
 
 
@@ -98,7 +102,11 @@ def _end_sentence(line: str) -> str:
 
 
 def _list_excerpts(step: AdviceStep, lines: Sequence[str]) -> Iterator[str]:
-    """Yield each line that has an instruction, up to the end of that instruction."""
+    """Yield each line that has an instruction, up to the end of that instruction.
+
+    For example, the line "Check the quorum:" and the read-only command `corosync-quorumtool` below it become "Check the
+    quorum. Check with `corosync-quorumtool`."  With a command that changes something, only "Check the quorum." remains.
+    """
     changes = {f"`{command}`" for command, _, _ in step.changes}
     for place, line in enumerate(lines):
         if _is_command(line) or not (excerpt := _cut_after_instruction(line, step)):

@@ -3,6 +3,12 @@
 The logs often lack the start or the end of a run.  A `Life` is a run with both times filled in, as far as the logs
 support them.  `list_daemon_phases` returns the phases of one daemon, and `list_pacemaker_phases` those of all of
 Pacemaker's daemons together.
+
+`run.how` says how a run ended (see `state/sequences/run_tracker.py`):
+
+- "stopped" on request, "exited" by itself, "killed" by a signal, or "lost" without any message about its end.
+- "failed" or "refused" during its start, or "unknown" for an attempt to start that logged no result.
+- "running" if the logs show no end.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -82,18 +88,24 @@ def _date_runs(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[Life]:
         since = first = _find_first_time(run)
         if run.began is None and run.how not in NO_START:
             since = min(max(_find_earliest_start(store, run), previous_end), first)
-        until = coalesce(run.ended, run.last, first)
-        if run.how == "running":
-            until = coalesce(run.last, first)
-            is_replaced = any(following.how not in NO_START for following in runs[place + 1 : place + 2])
-            if not is_replaced:  # otherwise its end is merely missing
-                until = find_logged(store, run.node, until).until
         end = _find_end(store, run)
-        if end and not end.is_coarse:  # within a whole second, the run keeps its place among the other steps
-            until = end.ts
+        is_replaced = place + 1 < len(runs) and runs[place + 1].how not in NO_START
+        until = _find_last_time(store, run, end, is_replaced=is_replaced)
         yield Life(run, since, max(until, since), end)
         if run.how not in NO_START:
             previous_end = until
+
+
+def _find_last_time(store: Store, run: DaemonRunRow, end: Entry | None, *, is_replaced: bool) -> float:
+    """Return until when the logs show a run.  It `is_replaced` if the next run of the same daemon did start."""
+    if end and not end.is_coarse:  # within a whole second, the run keeps its place among the other steps
+        return end.ts
+    last_seen: float = coalesce(run.last, _find_first_time(run))
+    if run.how != "running":
+        return last_seen if run.ended is None else run.ended
+    if is_replaced:  # the run did end, but the lines about its end are missing
+        return last_seen
+    return find_logged(store, run.node, last_seen).until
 
 
 def _find_first_time(run: DaemonRunRow) -> float:
@@ -185,6 +197,11 @@ def _list_running(store: Store, lives: Iterable[Life]) -> Iterator[Phase]:
 
 
 def _find_start(store: Store, life: Life) -> Phase | None:
+    """Return the phase from a daemon's start until it was ready.
+
+    For example, pacemakerd logs "Respawning" at 10:00:05.2, and the new process logs its start at 10:00:05.4.  The
+    phase is then a respawn from 10:00:05.2.  If the respawn is logged only at 10:00:06, this process has already died.
+    """
     run = life.run
     if run.began is None or not life.has_started:
         return None
@@ -213,17 +230,18 @@ def _classify_end(life: Life) -> Phase | None:
     """Return the moment of an unexpected end."""
     run, _, until, end = life
     proof = end.proofs[0] if end else coalesce(run.refused_event, run.ended_event, run.last_event)
-    moment = Phase("start-refused" if run.how == "refused" else "start-failed", until, until, proof, run.node)
+    if end is None and run.how == "stopped" and run.status:
+        return Phase("stopped-with-status", until, until, run.ended_event, run.node, number=run.status)
+    # The timeline has no entry for the failed start of a child daemon.
+    is_failed_start = end.kind == "start-failed" if end else run.how in ("failed", "refused")
+    if is_failed_start:
+        return Phase("start-refused" if run.how == "refused" else "start-failed", until, until, proof, run.node)
     if end is None:
-        if run.how == "stopped" and run.status:
-            return moment._replace(kind="stopped-with-status", proof=run.ended_event, number=run.status)
-        # The timeline has no entry for the failed start of a child daemon.
-        return moment if run.how in ("failed", "refused") else None
-    if end.kind == "start-failed":
-        return moment
+        return None
     if end.kind == "daemon-exited" or run.how == "exited":
-        return moment._replace(kind="exited", number=end.details.status or None)
-    return moment._replace(kind="killed" if end.details.signal else "terminated", number=end.details.signal)
+        return Phase("exited", until, until, proof, run.node, number=end.details.status or None)
+    signal = end.details.signal
+    return Phase("killed" if signal else "terminated", until, until, proof, run.node, number=signal)
 
 
 def list_pacemaker_phases(store: Store, node: str, lives: Sequence[Life], frame: Frame) -> Iterator[Phase]:

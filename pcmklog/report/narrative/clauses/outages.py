@@ -1,7 +1,13 @@
 """Write the phrases about outages: how long they lasted, what the recovery waited for, and whether data was lost.
 
-The logs often do not show exactly when a service went down.  An outage therefore began between `earliest` (None if
-that is unknown) and `latest`, and its length is given as a range if these times differ.
+The logs often do not show exactly when a service went down.  The table `outage` in the SQL schema describes every
+field of an `Outage`.  These fields matter most here:
+
+- The outage began between `earliest` (None if unknown) and `latest`.  `began` is the best estimate in that range.
+- `basis` is "seen" if a log line dates the beginning, and "assumed" if `began` is only an estimate.
+- `sign` is the kind of evidence for the beginning, such as "monitor" or "fencing".
+- `is_coarse` means that the timestamps have only whole seconds.
+- `unseen_on` lists the nodes whose logs are missing, and which may have run the service during the outage.
 """
 
 from collections.abc import Iterable, Sequence
@@ -12,16 +18,17 @@ from pcmklog.incidents.claims import observed
 from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.state.resources.activities import Wait, WaitKind
 from pcmklog.state.resources.service_outages import was_cut_off
-from pcmklog.state.resources.tables import IN_PLACE
+from pcmklog.state.resources.tables import IN_PLACE, Outage
 from pcmklog.state.resources.waits import sum_by_kind
 from pcmklog.store import Row
 from pcmklog.words import MINUTES_FROM_S, clock, duration, list_first
 
-MAX_NODES = 3  # that are named in a headline
-MAX_MEMBERS = 4  # of a group, that are named
+MAX_NODES = 3  # nodes that a headline lists by name
+MAX_MOVED = 3  # moved resources that a sentence lists by name
+MAX_MEMBERS = 4  # members of a group that a sentence lists by name
 SHORTEST_OUTAGE_S = 0.1  # a shorter outage is reported as "less than" this
 NODE_SIGNS = ("no response", "fencing")  # the signs of an outage that are events of its node
-# The answers to "Was data lost in the takeover?", by the evidence about the secondary.
+# The answers to "Was data lost in the takeover?", by `Takeover.ground`, and for a copy marked as outdated.
 ANSWERS = {
     "sync": "{new} was last reported in sync by {reporter} {when} ({quote}). "
     "No later log message contradicts that.{caveat}",
@@ -48,7 +55,7 @@ TASK_NOUNS = {
 
 
 def format_outage_length(outage: Row) -> str:
-    """Return the length of an outage that is over, or its bounds."""
+    """Return the length of an `Outage` that is over, or its bounds."""
     least = outage.ended - outage.latest if outage.is_end_seen else 0.0
     if outage.earliest is None:
         return format_range(least, None)
@@ -67,7 +74,11 @@ def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.S
 
 
 def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
-    """Return a key that is equal for two outages if a report would describe both in the same words."""
+    """Return a key that is equal for two outages if a report would describe both in the same words.
+
+    `word_outages` in `narrative/outage_sentences.py` describes a group by its first outage, so the key must contain
+    every fact that those sentences state.
+    """
     row = claim.outage
     is_exact = row.earliest is not None and row.latest - row.earliest <= SAME_MOMENT_S
     bounds = (row.began, row.ended) if is_exact else (row.earliest, row.latest, row.ended)
@@ -81,19 +92,19 @@ def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
     return kind, times, is_begin_seen, place, end, claim.status
 
 
-def describe_moves(rows: Sequence[Row]) -> str:
+def describe_moves(rows: Sequence[Outage]) -> str:
     """Return what the orderly moves away from one node cost, before its fault."""
     lengths = [f"{row.resource} for {format_outage_length(row)}" for row in rows]
     if not lengths:
         return ""
     move = f"The orderly move away from {rows[0].source} at {clock(min(row.began for row in rows))}"
-    return f"{move} interrupted {list_first(lengths, MAX_NODES)}."
+    return f"{move} interrupted {list_first(lengths, MAX_MOVED)}."
 
 
-def carries(role: Row, service: Row) -> bool:
+def is_role_within_group(role: Outage, group: Outage) -> bool:
     """Return whether the outage of a promoted role lies within a group's outage, as with DRBD below a file system."""
-    is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
-    return bool((role.role, service.role) == ("promoted", "started") and len(service.resources) > 1 and is_within)
+    is_within = role.ended is not None and group.began <= role.began and role.ended <= (group.ended or inf)
+    return (role.role, group.role) == ("promoted", "started") and len(group.resources) > 1 and is_within
 
 
 def format_range(least: float, most: float | None) -> str:
@@ -125,7 +136,11 @@ def format_whole(seconds: float) -> str:
 
 
 def describe_data(claim: PrimaryLost) -> str:
-    """Return whether the loss of a primary may have lost data.  Return nothing if that question does not arise."""
+    """Return whether the loss of a primary may have lost data.  Return nothing if that question does not arise.
+
+    `ground` is the conclusion about the secondary's data, and selects one of the `ANSWERS`.  `sign` is the `CopySign`,
+    that is, the log line or attribute that supports the conclusion.  Answers without such evidence use no field of it.
+    """
     outage, ground, sign, by_hand = claim.takeover
     is_replication_unknown = not claim.is_described and sign is None
     # Without a promotion, data is at risk only while the primary is still down and a copy is known to be behind.
@@ -155,8 +170,8 @@ def describe_lone_primary(claim: SecondaryMissing) -> str:
     return f"{name} had no secondary for {duration(until - since)}, from {clock(since)} to {clock(until)}."
 
 
-def describe_parts(outage: Row, waits: Sequence[Wait]) -> str:
-    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
+def describe_time_spent(outage: Outage, waits: Sequence[Wait]) -> str:
+    """Return how an outage divides up, as in `Detection 22 s, fencing 0.8 s.`, or nothing if it has only one part."""
     totals = sum_by_kind(waits, is_coarse=outage.is_coarse)
     totals = {kind: seconds for kind, seconds in totals.items() if seconds >= SHORTEST_OUTAGE_S}
     if len(totals) < 2 or sum(totals.values()) < SAME_MOMENT_S or outage.earliest is None:

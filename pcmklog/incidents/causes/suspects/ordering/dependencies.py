@@ -1,4 +1,8 @@
-"""Explain a failure by a dependency between systemd units: one that is enforced, is missing, or delays Corosync."""
+"""Explain a failure by a dependency between systemd units: one that is enforced, is missing, or delays Corosync.
+
+The diagnosis asks `WhoRanUnit` when a resource's unit was started or stopped outside the cluster (see `boots.py`,
+`suspects/recovery.py` and `causes/moves/`).  The question is about a stop if it `has_ended`, and otherwise a start.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -86,14 +90,14 @@ def _suspect_dependency(case: Case, question: WhoRanUnit, resource: str, depende
 
 def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:
     """Yield a local `pacemaker.service` without that dependency, if Corosync was missing or stopped too early."""
-    store, node, finding, harms = failure.store, failure.node, failure.finding, load_footprints()["harms"]
-    is_stop = finding.code in harms["corosync run"] and not finding.quote
+    store, node, finding, codes = failure.store, failure.node, failure.finding, load_footprints()["harms"]
     if not node:
         return
-    lacked_corosync = finding.code in harms["corosync boot"] or (
-        is_stop and find_host_shutdown(store, node, failure.at)
-    )
-    if not lacked_corosync:
+    started_without_corosync = finding.code in codes["corosync boot"]
+    # This finding has a quote only if Corosync shut itself down and logged why.  Then systemd did not stop it.
+    lost_corosync = finding.code in codes["corosync run"] and not finding.quote
+    stopped_in_wrong_order = lost_corosync and find_host_shutdown(store, node, failure.at)
+    if not (started_without_corosync or stopped_in_wrong_order):
         return
     files = read_etc_files(store, node, lambda path: path == UNIT or path.startswith(f"{UNIT}.d/"))
     section = next((line for line in files.get(UNIT, ()) if line.text == "[Unit]"), None)
@@ -122,10 +126,14 @@ def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
     """Return the unit for which Corosync was waiting at a time, if exactly one unit qualifies.
 
     The unit had been starting for at least `MIN_UNIT_WAIT_S`, and systemd started Corosync as soon as it had finished.
+    For example, a mount is the result for 10:01:00 if it was starting from 10:00:05 until 10:01:35, and systemd began
+    to start Corosync at 10:01:35.
     """
-    latest = {change.name: change for change in changes if change.ts <= at}.values()
-    since = max((change.ts for change in latest if change.unit == COROSYNC), default=-inf)
-    pending = [change for change in latest if change.action == "starting" and since < change.ts <= at - MIN_UNIT_WAIT_S]
+    latest = {change.name: change for change in changes if change.ts <= at}.values()  # each unit's state at that time
+    # A unit that began to start before Corosync's last change did not hold Corosync up.
+    corosync_changed = max((change.ts for change in latest if change.unit == COROSYNC), default=-inf)
+    starting = (change for change in latest if change.action == "starting")
+    pending = [change for change in starting if corosync_changed < change.ts <= at - MIN_UNIT_WAIT_S]
     jobs = select_jobs([*pending, *(change for change in changes if change.ts > at)], "boot")
     corosync_start = min((job.began for job in jobs if job.key == COROSYNC), default=inf)
     holders = [job for job in jobs if job.began < at and 0 <= corosync_start - job.done <= ROUNDING_S]
@@ -135,7 +143,9 @@ def select_holder(changes: Sequence[UnitChange], at: float) -> UnitJob | None:
 def list_slow_units(failure: Failure) -> Iterator[Suspect]:
     """Yield the unit that kept Corosync from starting on a node that was fenced as unseen.
 
-    The fencing cuts that boot short, so the end of the unit is usually that of the next boot.
+    The fencing cuts that boot short, so the unit usually finishes only in the next boot.  For example, a mount begins
+    at 10:00:05, and the node is fenced at 10:01:00.  In the next boot, the mount runs from 10:02:00 to 10:03:30, and
+    Corosync follows at once.  The reported delay is the 90 seconds of the attempt that finished.
     """
     store, finding = failure.store, failure.finding
     cited = (row for row in read_fencings(store) if row.is_startup and set(row.events) & set(finding.evidence))
