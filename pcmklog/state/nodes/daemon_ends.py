@@ -285,6 +285,9 @@ def _is_in_stop(store: Store, end: DaemonEnd) -> bool:
         return False
     if end.sign == EndSign.ABORT:
         return False
+    # A log can begin after the start of the shutdown, and then has only the request to this daemon.
+    if end.signal in (None, SIGTERM) and _has_message(store, "child.stopping", end):
+        return True
     is_stopped_with_pacemaker = daemons.get_family(end.daemon) in ("pacemaker", "heartbeat")
     return is_stopped_with_pacemaker and is_in_shutdown(store, end)
 
@@ -305,7 +308,7 @@ def _is_requested(store: Store, end: DaemonEnd) -> bool:
     is_abnormal = end.sign or end.signal not in (None, SIGTERM) or end.status
     if is_abnormal:
         return False
-    if end.is_in_stop or _has_message(store, "child.stopping", end):
+    if end.is_in_stop:
         return True
     # pacemakerd stops the next daemon as soon as one has ended.
     stops_next = _index_requests(store).has(end.node, end.ts, end.ts + SAME_MOMENT_S)
