@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.common.windows import REACTION_S
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.state.config.changes import read_changes
@@ -20,6 +19,7 @@ from pcmklog.store import Store
 Fate = Literal["down", "unpromoted", "stopped", "removed", "unseen"]
 """`stopped` is down after a clean stop; an `unseen` one may run where or when the logs would not show it."""
 
+STOP_TO_START_S = 4.0  # from the last stop of a move to the request for its first start, in the same transition
 CHANGE_TO_STOP_S = 10.0  # from a change of the CIB to the first stop, if a transition is in progress
 
 
@@ -74,8 +74,9 @@ def list_unrestarted(store: Store) -> list[Outage]:
     if not rows or is_excerpt(store) or any(map(_was_tried_again, list_outages(store))):
         return []
     newest, last = find_input(store), max(coalesce(row.stopped, inf) for row in rows)
-    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REACTION_S
-    if has_status or not find_coverage(store).covers(last, REACTION_S):
+    earliest = rows[0].began - STOP_TO_START_S
+    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= earliest
+    if has_status or not find_coverage(store).covers(last, STOP_TO_START_S):
         return []
     return _select_unasked(store, rows)
 
