@@ -6,7 +6,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.divergence.exits import read_exit
 from pcmklog.state.nodes.daemon_ends import DaemonEnd, list_daemon_ends
-from pcmklog.state.nodes.daemon_faults import ForkSymptom, list_fork_failures, list_hangs
+from pcmklog.state.nodes.daemon_faults import ForkSymptom, is_during_start, list_fork_failures, list_hangs
 from pcmklog.state.sequences.daemon_run import EndSign
 from pcmklog.state.sequences.units import find_unit_failures
 from pcmklog.store import Store
@@ -68,11 +68,14 @@ def _list_failed_execs(store: Store) -> Iterator[Entry]:
 
 
 def _list_hangs(store: Store) -> Iterator[Entry]:
+    """Yield the hangs.  On a slow machine, a starting daemon routinely misses a few checks without being killed."""
     for hang in list_hangs(store):
         first, last = hang.events[0], hang.events[-1]
         if first.ts is not None:
             proofs = tuple(dict.fromkeys((first.id, last.id)))
-            yield Entry(first.ts, "daemon-unresponsive", first.node, proofs, Details(program=hang.daemon, pid=hang.pid))
+            details = Details(program=hang.daemon, pid=hang.pid)
+            is_routine = not hang.was_killed and is_during_start(store, hang)
+            yield Entry(first.ts, "daemon-unresponsive", first.node, proofs, details, is_routine=is_routine)
 
 
 def _list_ends(store: Store, ends: Sequence[DaemonEnd]) -> Iterator[Entry]:

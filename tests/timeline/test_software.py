@@ -228,3 +228,12 @@ def test_a_pause_of_corosync(tmp_path):
     text = "was not scheduled for 17000.0 ms (threshold is 2400.0 ms). Consider token timeout increase."
     entries = read_entries(tmp_path, corosync(100, "n1", f"[MAIN  ] Corosync main process {text}"))
     assert list_rows(entries, "software-paused") == [(100, "n1", "Corosync had not been scheduled for 17 seconds.")]
+
+
+def test_missed_checks_of_a_starting_daemon_are_routine_unless_it_is_killed(tmp_path):
+    missed = "pacemakerd[50]:  notice: pacemaker-fenced[{}] is unresponsive to ipc after {} tries"
+    started = "pacemaker-fenced[{}]:  notice: Starting Pacemaker fencer"
+    killed = missed.format(900, 5) + " but we found the pid so have it killed that we can restart"
+    slow = [(100, "n1", started.format(845)), (101, "n1", missed.format(845, 1)), (107, "n1", missed.format(845, 2))]
+    hung = [(300, "n1", started.format(900)), (301, "n1", missed.format(900, 1)), (325, "n1", killed)]
+    assert list_routine(read_entries(tmp_path, *slow, *hung), "daemon-unresponsive") == [True, False]

@@ -30,18 +30,16 @@ from pcmklog.common.windows import DYING_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.model import Finding
-from pcmklog.parsers.daemons import get_role
 from pcmklog.rule import rule
 from pcmklog.rules.engine.events import report_entry, select_entries
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ends import find_loops, select_ends, split_series
-from pcmklog.state.nodes.daemon_faults import UNRESPONSIVE_KILL, Hang, list_hangs
+from pcmklog.state.nodes.daemon_faults import UNRESPONSIVE_KILL, Hang, is_during_start, list_hangs
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import clock, times
 
 HANG_GAP_S = 150.0  # between the starts of two hangs of one episode; pacemakerd's five tries take 30 seconds
-DAEMON_START_S = 30.0  # for which a new daemon may wait for Corosync and for the other daemons
 
 
 @rule(
@@ -53,7 +51,7 @@ DAEMON_START_S = 30.0  # for which a new daemon may wait for Corosync and for th
 def child_unresponsive(store: Store) -> Iterator[Finding]:
     """Report daemons that did not respond to pacemakerd, in one finding for each daemon and episode."""
     hangs: dict[Proof, Hang] = {hang.events[0].id: hang for hang in list_hangs(store)}
-    entries = select_entries(store, "daemon-unresponsive")
+    entries = select_entries(store, "daemon-unresponsive", with_routine=True)
     boots = group_rows(select_entries(store, "booted", with_routine=True), "node")
 
     def identify_repeat(entry: Entry) -> tuple[str | None, str, int]:
@@ -74,7 +72,7 @@ def _report(store: Store, entry: Entry, hangs: Sequence[Hang]) -> Finding:
     if kills:
         outcome = f" and was killed {times(len(kills))}" if len(kills) > 1 else " and was killed"
         severity = None  # the rule's default
-    elif _is_starting(store, entry):
+    elif is_during_start(store, hangs[0]):
         outcome, severity = f" while it was starting ({tries} tries)", "info"
     else:
         outcome, severity = f" ({tries} tries)", "warning"
@@ -90,24 +88,6 @@ def _report(store: Store, entry: Entry, hangs: Sequence[Hang]) -> Finding:
         pid=None,
         variant="replaced" if kills else "",
     )
-
-
-def _is_starting(store: Store, entry: Entry) -> bool:
-    """Return whether the daemon had just been started and had not yet said that it accepts connections."""
-    index, nodes, role = _index_progress(store), [entry.node or ""], get_role(entry.details.program)
-    earlier = [
-        event for event in index.between(nodes, entry.ts - DAEMON_START_S, entry.ts) if get_role(event.daemon) == role
-    ]
-    if earlier and earlier[-1].kind == "daemon.started":
-        return True
-    # On a slow machine the first try comes before the daemon's first line.
-    later = index.between(nodes, entry.ts, entry.ts + DAEMON_START_S)
-    return any(event.kind == "daemon.started" and event.pid == entry.details.pid for event in later)
-
-
-@once
-def _index_progress(store: Store) -> TimeIndex:
-    return TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational"))
 
 
 def _is_in_loop(store: Store, entry: Entry, until: float) -> bool:

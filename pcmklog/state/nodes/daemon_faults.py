@@ -9,6 +9,7 @@ from pcmklog.common.spans import split_runs
 from pcmklog.common.windows import EPISODE_GAP_S, SURVIVAL_S
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event
+from pcmklog.parsers.daemons import get_role
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.divergence.exits import parse_leading_number
 from pcmklog.store import Store, once
@@ -23,6 +24,7 @@ SHORTAGE = compile_lazily(
 FORK_ERRORS = ("Resource temporarily unavailable", "Cannot allocate memory", "Too many open files")
 CLUSTER_UNIT = compile_lazily(r"(?i)pacemaker|corosync|cman|heartbeat|sbd")
 UNRESPONSIVE_KILL = "child.killed_unresponsive"
+DAEMON_START_S = 30.0  # for which a new daemon may wait for Corosync and for the other daemons
 
 
 class ForkSymptom(Enum):
@@ -108,6 +110,25 @@ def list_hangs(store: Store) -> list[Hang]:
         for series in split_runs(events, _is_next_try)
     )
     return [hang for hang in hangs if hang.tries > 1 or hang.was_killed]
+
+
+def is_during_start(store: Store, hang: Hang) -> bool:
+    """Return whether the daemon had just been started and had not yet said that it accepts connections."""
+    began = hang.events[0].ts
+    if began is None:
+        return False
+    index, nodes, role = _index_progress(store), [hang.events[0].node or ""], get_role(hang.daemon)
+    earlier = [event for event in index.between(nodes, began - DAEMON_START_S, began) if get_role(event.daemon) == role]
+    if earlier and earlier[-1].kind == "daemon.started":
+        return True
+    # On a slow machine the first try comes before the daemon's first line.
+    later = index.between(nodes, began, began + DAEMON_START_S)
+    return any(event.kind == "daemon.started" and event.pid == hang.pid for event in later)
+
+
+@once
+def _index_progress(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational"))
 
 
 def _is_next_try(last: Event, event: Event) -> bool:
