@@ -213,7 +213,7 @@ def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
             said = next((line for line in lines if AGENT.fullmatch(line.program) and line.level == "warning"), None)
             if said is None:
                 return Link((change,))
-            quote = said.message.partition(": ")[0]
+            quote = said.message.partition(": ")[0].rstrip(".")
             warning = ProgramLogged(
                 role="trigger", program=said.program, quote=quote, **cite("inferred", said.proof, said.ts, node)
             )
