@@ -5,6 +5,8 @@ import pytest
 from pcmklog.incidents.sequences.faults import map_faults
 from pcmklog.model import Finding
 from pcmklog.report import render
+from pcmklog.report.data.step_table.column import Cell, Column, Mark, Title, Urgency
+from pcmklog.report.data.step_table.marks import _add_mark
 from pcmklog.report.data.step_table.selection import list_overview
 from pcmklog.report.data.step_table.tables import StepTables
 from pcmklog.report.narrative.prose import spell
@@ -158,3 +160,12 @@ def test_a_restart_loop_is_one_table_with_one_column_for_the_further_attempts(ma
     assert (before.split(" (")[0], first.split(" (")[0]) == ("node16, before", "node16")
     assert others == "19 other startups of node16"
     assert read_rows(table)["> corosync ended"] == ["", *["✗ +0 s, exited with status 8"] * 2]
+
+
+def test_a_fault_comes_before_a_side_effect_of_the_same_second():
+    effect, fault = Cell(mark=Mark(Urgency.SIDE_EFFECT, 10.0)), Cell()
+    for cell in (effect, fault):
+        _add_mark(cell, Finding("n1", "failed"), 10.0)
+    cells = {Title("Daemons stopped"): effect, Title("Corosync asked to stop"): fault}
+    column = Column(store=None, sequence=None, cells=cells)
+    assert [title for title, _ in column.list_marked()] == [Title("Corosync asked to stop"), Title("Daemons stopped")]

@@ -50,12 +50,17 @@ class Urgency(IntEnum):
 
 
 class Mark(NamedTuple):
-    """A fault in a cell.  The table quotes a line of its `finding`, or else its `proof`."""
+    """A fault in a cell.  The table quotes a line of its `finding`, or else its `proof`.
+
+    A mark `may_be_effect` if it would be a mere side effect without its finding.  It then yields to any equally urgent
+    mark of the same time, which matters in logs that have only whole seconds.
+    """
 
     urgency: Urgency
     at: float
     proof: Proof | None = None
     finding: Finding | None = None
+    may_be_effect: bool = False
 
 
 @dataclass
@@ -138,4 +143,4 @@ class Column:
     def list_marked(self) -> list[tuple[Title, Mark]]:
         """Return the marks with their rows, beginning with the first difference."""
         marks = [(title, cell.mark) for title, cell in self.cells.items() if cell.mark]
-        return sorted(marks, key=lambda pair: (pair[1].urgency, pair[1].at))
+        return sorted(marks, key=lambda pair: (pair[1].urgency, pair[1].at, pair[1].may_be_effect))

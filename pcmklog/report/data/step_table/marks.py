@@ -95,7 +95,10 @@ def _get_cell(column: Column, title: Title, step: str) -> Cell:
 def _add_mark(cell: Cell, finding: Finding, at: float) -> None:
     cell.findings.append(finding.id)
     if cell.mark is None or cell.mark.finding is None:
-        cell.mark = Mark(Urgency.FAILURE, min(at, cell.mark.at) if cell.mark else at, cell.proof, finding)
+        may_be_effect = cell.mark is not None and cell.mark.urgency is Urgency.SIDE_EFFECT
+        cell.mark = Mark(
+            Urgency.FAILURE, min(at, cell.mark.at) if cell.mark else at, cell.proof, finding, may_be_effect
+        )
 
 
 def _mark_result(column: Column, fault: SequenceFault, subjects: Sequence[str]) -> None:
