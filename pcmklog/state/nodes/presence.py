@@ -4,6 +4,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.common.windows import QUICK_REBOOT_S, SAME_MOMENT_S
+from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
 from pcmklog.state.config.cluster_windows import find_fence_action_s
 from pcmklog.state.fencing.requests import read_fencings
@@ -27,9 +28,10 @@ State = Literal[
 ONLINE = ("online", "standby", "maintenance")
 # These daemons learn of a member from its own daemon; the controller hears of it from Corosync alone.
 GREETINGS = """
-select id from event where kind = 'node.state' and role in ('cib', 'fencer', 'attrd')
-  and (fields->>'state') = 'member' and (fields->>'node') = ? and ts between ? and ? limit 1
+select id, fields->>'node' as node, ts from event
+where kind = 'node.state' and role in ('cib', 'fencer', 'attrd') and (fields->>'state') = 'member'
 """
+_index_greetings = index_by_time(GREETINGS)
 
 
 class NodeState(NamedTuple):
@@ -112,7 +114,7 @@ def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
 
 def was_greeted(store: Store, node: str, since: float, until: float) -> bool:
     """Return whether a daemon of Pacemaker heard from its counterpart on a node in a time range."""
-    return bool(store.rows(GREETINGS, node, since, until))
+    return _index_greetings(store).has(node, since, until)
 
 
 def find_lasting_start(store: Store, node: str) -> float | None:
