@@ -13,6 +13,7 @@ from pcmklog.query.transitions.select import Plan, find_transitions
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
 from pcmklog.report.data.postmortem.reactions import write_settings
 from pcmklog.report.narrative.clauses.decisions import describe_decision
+from pcmklog.report.transitions import TRIGGERS
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies
@@ -129,13 +130,15 @@ def _describe_moves(moves: Sequence[Move]) -> str:
 
 
 def _make_event(store: Store, ts: float | None, kind: str, summary: str, plan: Plan | None) -> Json:
+    # A trigger is a sentence of pcmklog's timeline, so it must not be quoted as a log message.
+    logged = [step.text for step in plan.why if step.kind not in TRIGGERS] if plan else []
     return {
         "time": format_time(ts, store.zone),
         "kind": kind,
         "summary": summary,
         "transition": plan.name if plan else None,
         "chain": [],
-        "logged": [step.text for step in plan.why][:MAX_LOGGED] if plan else [],
+        "logged": logged[:MAX_LOGGED],
         "decisions": [],
         "note": None,
         "names": [],

@@ -158,3 +158,10 @@ def test_a_command_in_an_explanation_keeps_its_backticks():
     answer = why([ROOT / "sample_logs/rules/FEN601/bad"], "node3")
     answer["explanations"] = [{"summary": CANNOT_TELL, "chain": [], "resources": ["crm_simulate"]}]
     assert "`crm_simulate --show-scores --xml-file FILE`" in render_text(answer, 200)
+
+
+def test_a_sentence_of_the_timeline_is_not_quoted_as_a_log_message():
+    answer = why([ROOT / "sample_logs/hazards/gfs2-crash.tar.xz"])
+    quotes = [text for event in answer["events"] for text in event["logged"]]
+    assert "Scheduling node node3 for fencing" in quotes
+    assert not [text for text in quotes if "lost this node" in text]
