@@ -3,12 +3,18 @@
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog.common.windows import REACTION_S, SAME_MOMENT_S
+from pcmklog.common.windows import SAME_MOMENT_S
 from pcmklog.database.rows import coalesce
 from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.tables import Outage, choose_reason, group_by_service
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store
+
+STOP_OVERLAP_S = 3.0
+"""A member's stop can begin this long after the first start was requested, if one transition has both actions.
+
+This is not the DC's reaction time. A stop that begins later is the reaction to a start that failed.
+"""
 
 
 def merge_outages(outages: Iterable[Outage]) -> list[Outage]:
@@ -71,7 +77,7 @@ def _merge(rows: Sequence[Outage]) -> Outage:
 def _find_last_stop(rows: Sequence[Outage], requested: float | None) -> float | None:
     """Return when the last resource had stopped before the start that was requested at `requested`."""
     firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
-    before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + REACTION_S)
+    before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + STOP_OVERLAP_S)
     stops = [row.stopped for row in before_start if row.stopped is not None and row.source == rows[0].source]
     if any(map(is_stop_unfinished, firsts)):
         stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
