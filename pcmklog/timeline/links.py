@@ -86,7 +86,7 @@ def _list_changes(store: Store) -> Iterator[Entry]:
     for entry in (*_list_knet_changes(store), *_list_other_changes(store)):
         nodes = frozenset(filter(None, (entry.node, *entry.details.nodes)))
         if entry.kind == "link-down":
-            is_routine = entry.is_routine or any(_is_off(store, node, entry.ts) for node in nodes)
+            is_routine = entry.is_routine or any(_is_off(store, node, entry) for node in nodes)
             falls[entry.details.link, nodes] = entry._replace(is_routine=is_routine)
         else:
             fall = falls[entry.details.link, nodes]
@@ -198,9 +198,9 @@ def _index_leaves(store: Store) -> TimeIndex:
 # ---------------------------------------------------------------------- nodes that are off
 
 
-def _is_off(store: Store, node: str, ts: float) -> bool:
-    """Return whether a node was being stopped, or had recently ended and has not started again."""
-    stops = read_planned_stops(store)
+def _is_off(store: Store, node: str, fall: Entry) -> bool:
+    """Return whether a node was being stopped when a link failed, or had recently ended and has not started again."""
+    stops, ts = read_planned_stops(store), fall.ts
     # If the bundle lacks the node's own logs, only its return to the membership shows that it was started again.
     start = _index_starts(store).last(node, ts - SAME_MOMENT_S)
     running_s = ts - start.ts if start else inf  # a stop before the last start no longer counts
@@ -209,7 +209,17 @@ def _is_off(store: Store, node: str, ts: float) -> bool:
     end = _index_ends(store).last(node, ts + SAME_MOMENT_S)
     if end is None or ts - end.ts > find_loss_detection_s(store):
         return False
+    # A sudden end has the time of the node's last message, which can be its report of this very failure.
+    has_reported_before_end = node == fall.node and end.ts >= ts
+    if has_reported_before_end and _index_sudden_ends(store).has(node, end.ts, end.ts):
+        return False
     return not _index_starts(store).has(node, end.ts, ts - SAME_MOMENT_S)
+
+
+@once
+def _index_sudden_ends(store: Store) -> TimeIndex:
+    ends = (entry for entry in list_sudden_ends(store) if entry.kind == "host-down")
+    return TimeIndex(make_row(id=entry.proofs[0], node=entry.node, ts=entry.ts) for entry in ends)
 
 
 @once

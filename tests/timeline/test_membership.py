@@ -307,3 +307,16 @@ def test_status_output_does_not_report_the_link_to_a_node_that_has_stopped(tmp_p
     store = Store()
     load([write_shop(tmp_path, *lines, more=more)], store)
     assert bool(find(store, [RULES["MEM404"]])) is is_reported
+
+
+def test_a_link_failure_in_the_last_message_of_a_lost_node_is_not_routine(tmp_path):
+    lines = [
+        "09:10:01 n1 corosync[12]:   [KNET  ] link: host: 2 link: 0 is down",
+        "09:10:03 n2 corosync[12]:   [TOTEM ] A processor failed, forming new configuration.",
+        "09:10:07 n2 corosync[12]:   [TOTEM ] A new membership (1.194) was formed. Members left: 1",
+        "09:10:07 n2 corosync[12]:   [TOTEM ] Failed to receive the leave message. failed: 1",
+        "09:10:07 n2 pacemaker-controld[15]:  notice: Node n1 state is now lost",
+        "09:10:15 n2 pacemaker-fenced[21]:  notice: Operation 'reboot' targeting n1 by n2 for crmd.15@n2: OK",
+    ]
+    store = loaded(tmp_path, {"messages": "".join(f"Oct 14 {line}\n" for line in lines)})
+    assert [entry.is_routine for entry in read_timeline(store) if entry.kind == "link-down"] == [False]
