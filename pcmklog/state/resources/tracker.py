@@ -38,6 +38,7 @@ from pcmklog.state.resources.witnesses import list_first_roles, list_taken_over,
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 
+RECOVERY_STEP_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
 PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
 REPLICA = compile_lazily(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 WAS_PROMOTED = compile_lazily(r"\s*(?:Promoted|Master)\b")
@@ -336,7 +337,7 @@ class Tracker:
                 continue
             since = max(down.onset.ts - MOVE_S, service.configured)
             if removal := find_removal(self._store, service.name, since, now - MOVE_S):
-                grace = {"stopped": MOVE_S, "recovery": REACTION_S}.get(down.cause, -inf)
+                grace = {"stopped": MOVE_S, "recovery": RECOVERY_STEP_S}.get(down.cause, -inf)
                 down.is_removed, down.cause = True, "removed" if removal.ts <= down.onset.ts + grace else down.cause
                 if now < inf:
                     down.ended = Step(max(removal.ts, down.onset.ts), removal.event)
@@ -349,7 +350,7 @@ class Tracker:
         return self.services.get(name) or self.services.setdefault(name, Course(name))
 
     def _recover_from(self, ts: float) -> None:
-        self._recovering_until = max(self._recovering_until, ts + REACTION_S)
+        self._recovering_until = max(self._recovering_until, ts + RECOVERY_STEP_S)
 
     def _lose(self, loss: NodeLoss) -> None:
         if loss.onset:
