@@ -159,7 +159,9 @@ def _may_be_dated_later(cause, effect):
     if _is_after(cause["at"], effect["until"] or effect["at"]):
         return False
     # A wrong setting or version is dated by its first sign.  A wait is dated by its start, and is blocked later.
-    is_blocked_wait = effect["code"] in load_graph().lasting and cause["code"] not in REACTIONS_TO_HANGS
+    # Nothing reacts to a late quorum, whereas a failed start of a unit does delay the quorum.
+    may_be_reaction = cause["code"] in REACTIONS_TO_HANGS and effect["code"] != "QRM507"
+    is_blocked_wait = effect["code"] in load_graph().lasting and not may_be_reaction
     return cause["code"].startswith(("CFG", "VER")) or is_blocked_wait
 
 

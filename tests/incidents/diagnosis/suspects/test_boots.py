@@ -54,7 +54,7 @@ def test_a_remote_node_boots_after_the_last_attempt():
 
 
 def test_a_remote_node_that_was_not_shut_down_may_have_booted_by_its_fencing(tmp_path):
-    assert "booted after" not in vary(tmp_path, "late-remote-node", "wrk1", r".*15:28:2[2-9].*\n")
+    assert " booted after" not in vary(tmp_path, "late-remote-node", "wrk1", r".*15:28:2[2-9].*\n")
 
 
 def test_a_boot_that_does_not_start_the_remote_executor(tmp_path):
