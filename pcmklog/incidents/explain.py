@@ -9,6 +9,7 @@ from pcmklog.common.times import keep_dated_findings
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.causes.grading.first_failure import list_series
+from pcmklog.incidents.causes.result import Diagnosis
 from pcmklog.incidents.claims.base import ReadLine, cite
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.grouping.clusters import Cluster
@@ -134,10 +135,9 @@ def _explain_cluster(
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         is_detailed = place < MAX_DETAILED and incident.id in diagnosed
         is_abridged = incident.id in abridged
-        has_leads = is_detailed and not (is_abridged or is_excerpt(store))
+        has_leads = is_detailed and _may_have_leads(store, is_abridged=is_abridged)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
-        if diagnosis and is_abridged:  # the logs were not searched in full, so a line may stand out in them after all
-            diagnosis = replace(diagnosis, nothing_found=None)
+        diagnosis = _drop_denial(diagnosis, is_abridged=is_abridged)
         others = () if incident.outages else list_outages(store)
         moves = []
         if diagnosis:
@@ -331,3 +331,14 @@ def _list_owners(incident: Incident, down: Sequence[str], others: Sequence[Incid
     """Return the incidents that have the outages during another one; none unless they have all that were `down`."""
     owned = {one.id: list_down_meanwhile(one.outages, incident.began, incident.ended) for one in others}
     return (*filter(owned.get, owned),) if set().union(*owned.values()) >= {*down} else ()
+
+
+def _may_have_leads(store: Store, *, is_abridged: bool) -> bool:
+    return not (is_abridged or is_excerpt(store))
+
+
+def _drop_denial(diagnosis: Diagnosis | None, *, is_abridged: bool) -> Diagnosis | None:
+    """Return a diagnosis without the claim that nothing stands out in the logs, if they were not searched in full."""
+    if diagnosis is not None and is_abridged:
+        return replace(diagnosis, nothing_found=None)
+    return diagnosis

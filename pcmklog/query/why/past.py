@@ -238,8 +238,10 @@ class _Causes:
         ]
 
 
-def _find_fencing_input(store: Store, target: str, ts: float, plan: Plan | None) -> Placement | None:
+def _find_fencing_input(store: Store, target: str, ts: float | None, plan: Plan | None) -> Placement | None:
     """Return the input in which a node is unclean: that of the plan, or else the one of that moment."""
+    if ts is None:
+        return None
     nearest = find_input(store, ts + 1)
     source = nearest.source if nearest and is_at_or_after(nearest.ts, ts - REPLANNED_S) else None
     source = plan.source if plan and plan.source is not None else source
@@ -260,7 +262,7 @@ def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     event = _make_event(store, ts, "fence", summary, plan)
     event["names"] = [row.target]
     event["logged"] = event["logged"] or [text for text in (row.reason, row.said) if text]
-    placement = None if ts is None else _find_fencing_input(store, row.target, ts, plan)
+    placement = _find_fencing_input(store, row.target, ts, plan)
     if placement is None:
         return event | {"note": NO_INPUT if plan or row.reason else "No scheduler in these logs planned it."}
     failed = [unit for unit, state in placement.resources.items() if row.target in state.failed_on]

@@ -20,7 +20,8 @@ from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS, START_KINDS
+from pcmklog.state.sequences.banners import START_KINDS
+from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS
 from pcmklog.store import Query, Store
 
 STARTED, STOPPED = "syslog.started", "syslog.stopped"

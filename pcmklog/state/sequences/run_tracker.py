@@ -12,7 +12,7 @@ report, or silence.  `how` says which:
     running    alive when the log ends, or where lines are missing that may have its end
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import count
 from math import inf
 from typing import ClassVar
@@ -23,6 +23,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import DatedEvent
 from pcmklog.parsers import daemons
+from pcmklog.state.sequences.banners import OTHER_START_KINDS, SAME_BANNER_S, drop_copied_banners, put_banners_first
 from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
 from pcmklog.state.sequences.daemon_run import (
     MCP,
@@ -35,7 +36,6 @@ from pcmklog.state.sequences.daemon_run import (
 
 START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
-SAME_BANNER_S = 15.0  # by which syslog may write a banner later than the daemon's own log; no boot is that fast
 STARTING_KINDS = ("totem.transport", "corosync.engine_loaded", "quorum.provider")  # they follow Corosync's banner
 CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`
 BAD_CONFIG = 8  # COROSYNC_DONE_MAINCONFIGREAD, which only a process that is starting ends with
@@ -46,52 +46,6 @@ MESSAGING_STOP_KINDS = (
     "corosync.unloading",
     "corosync.engine_unloaded",
 )
-OTHER_START_KINDS = (
-    "fenced.started",
-    "dlm.started",
-    "gfs.started",
-    "qdisk.started",
-    "heartbeat.started",
-    "sbd.started",
-    "qdevice.started",
-    "remote.started",
-    "pve.daemon_started",
-    "pmxcfs.started",
-    "rgmanager.started",
-)
-START_KINDS = ("corosync.started", "pacemakerd.started", *OTHER_START_KINDS)
-
-
-def put_banners_first(events: Sequence[DatedEvent]) -> list[DatedEvent]:
-    """Move behind the banner of a Corosync or pacemakerd what that process logged afterwards in another file.
-
-    Lines of one time are in the order of their files, and syslog may have the banner but lack some of the next lines.
-    Syslog also dates a banner a little late, so the forks that only the detail log has can seem to precede the banner.
-    """
-    ranks = [(place, False) for place in range(len(events))]
-    next_banners: dict[int, int] = {}  # the place of the next banner of each pid
-    for place, event in reversed([*enumerate(events)]):
-        if event.kind in ("corosync.started", "pacemakerd.started") and event.pid is not None:
-            next_banners[event.pid] = place
-        elif event.pid in next_banners:
-            banner = events[next_banners[event.pid]]
-            lag = banner.ts - event.ts
-            is_about_child = event.kind.startswith("child.") and lag <= TRAILING_LINES_S
-            if event.source != banner.source and (is_about_child or (banner.kind == "corosync.started" and lag == 0)):
-                ranks[place] = next_banners[event.pid], True
-    return [events[place] for place in sorted(range(len(events)), key=ranks.__getitem__)]
-
-
-def drop_copied_banners(events: Iterable[DatedEvent]) -> Iterator[DatedEvent]:
-    """Leave out the banner of a process that another file has a moment earlier."""
-    first: dict[tuple[str, int | None], DatedEvent] = {}
-    for event in events:
-        if event.kind in START_KINDS and event.pid is not None:
-            old = first.get((event.kind, event.pid))
-            if old and old.source != event.source and event.ts - old.ts <= SAME_BANNER_S:
-                continue
-            first[event.kind, event.pid] = event
-        yield event
 
 
 def _get_parent_role(event: DatedEvent) -> str:

@@ -594,7 +594,6 @@ WAYS = (
     ),
 )
 
-
 # <property name="passwd" value="x"/>; the elements and changes of a CIB are read by `parameters`.
 ELEMENT = compile_lazily(r"<[^<>]+")
 NAMED = rf"""(?i)\b(?:id|name)=\\*["'][^"']{{0,200}}?(?:{NAMES}|{WORDS})[^"']{{0,60}}["']"""

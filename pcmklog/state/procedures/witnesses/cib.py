@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.common.times import is_between
 from pcmklog.common.windows import JOIN_S, SAME_MOMENT_S
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.config.changes import Change, read_changes
@@ -135,12 +136,16 @@ def _takes_back(change: Change, previous: Change) -> bool:
     return any(values.get(value.element_id, "") == value.old for value in settings)
 
 
+def _has_reboot(stop: WorkStep, node_steps: Sequence[WorkStep]) -> bool:
+    return any(step.kind == "reboot" and stop.covers(step.ts) for step in node_steps)
+
+
 def _compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[WorkStep]) -> Iterator[WorkStep]:
     """Yield that the cluster came back from a full stop without its CIB, or with a saved one."""
     if stop.until is None or stop.until == inf:
         return
-    events = store.events("cib.emptied", "cib.digest_wrong")
-    signs = [event for event in events if stop.until <= (event.ts or inf) + SAME_MOMENT_S <= stop.until + JOIN_S]
+    events, earliest = store.events("cib.emptied", "cib.digest_wrong"), stop.until - SAME_MOMENT_S
+    signs = [event for event in events if is_between(event.ts, earliest, earliest + JOIN_S)]
     emptied = [event for event in signs if event.kind == "cib.emptied"]
     for kind, lines in (("set-up", emptied), ("restored", signs)):
         commands = list_commands(store, kind, stop.ts - JOIN_S, stop.until)
@@ -149,7 +154,7 @@ def _compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[Work
             return
     # Without a command: a node that was not rebooted does not lose its CIB, or the digest of that, by accident.
     stopped = {step.node for step in node_steps if step.kind == "stop" and step.covers(stop.ts)}
-    if not any(step.kind == "reboot" and stop.covers(step.ts) for step in node_steps):
+    if not _has_reboot(stop, node_steps):
         unsigned = [event for event in signs if event.text.startswith("No on-disk digest")]
         for kind, lines in (("set-up", emptied), ("restored", unsigned)):
             if {event.node for event in lines} >= stopped:
