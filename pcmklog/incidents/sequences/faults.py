@@ -1,7 +1,7 @@
 """Find the steps of startups and shutdowns that went wrong, and the startups and shutdowns that are missing.
 
 A *sequence* is one startup or shutdown of a node. `faults.toml` says which step of a sequence each finding is about.
-For example, a finding CFG701 marks the step "configuration read" of the node's startup as "failed".
+For example, an unreadable `corosync.conf` marks the step "configuration read" of the node's startup as "failed".
 """
 
 from bisect import bisect_right
